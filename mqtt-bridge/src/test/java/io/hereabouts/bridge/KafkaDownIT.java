@@ -15,8 +15,6 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
@@ -44,12 +42,15 @@ class KafkaDownIT {
         try (EdgeStack stack = new EdgeStack(kafka)) {
             Edge edge = stack.edge("e", b -> EdgeStack.waitingForKafka(b, Duration.ofSeconds(3)));
             MqttTestClient client = stack.client(edge, "c");
-            List<MqttTestClient> bridged = List.of(stack.client(edge, "qos 1"), stack.client(edge, "qos 2"));
+            List<MqttTestClient> plain = List.of(stack.client(edge, "qos 1"), stack.client(edge, "qos 2"));
             client.publish("t", MqttQos.AT_LEAST_ONCE, "in time", "entity", "x");
+            MqttTestClient next = stack.client(edge, "next");
+            MqttTestClient leaving = stack.client(edge, "leaving");
             kafka.close();
-            List<CompletableFuture<Mqtt5PublishResult>> withoutLocalSubscribers = List.of(
-                    bridged.get(0).async().publish(MqttPackets.message("plain/bridged", MqttQos.AT_LEAST_ONCE, "x")),
-                    bridged.get(1).async().publish(MqttPackets.message("plain/bridged", MqttQos.EXACTLY_ONCE, "x")));
+            var unsuback = leaving.async().unsubscribeWith().topicFilter("t").send();
+            List<CompletableFuture<Mqtt5PublishResult>> withoutEntity = List.of(
+                    plain.get(0).async().publish(MqttPackets.message("plain", MqttQos.AT_LEAST_ONCE, "x")),
+                    plain.get(1).async().publish(MqttPackets.message("plain", MqttQos.EXACTLY_ONCE, "x")));
 
             CompletableFuture<Mqtt5ConnAck> connack = MqttTestClient.create(edge.port(), "unkept")
                     .async()
@@ -64,10 +65,9 @@ class KafkaDownIT {
             Mqtt5Disconnect disconnect = client.awaitDisconnect();
             assertThat(disconnect.getReasonCode().getCode()).isEqualTo(0x97);
             assertThat(disconnect.getReasonString().orElseThrow().toString()).contains("Kafka");
-            assertThat(withoutLocalSubscribers)
-                    .allSatisfy(published ->
-                            assertThat(published).as("others might hear it").failsWithin(Duration.ofSeconds(10)));
-            assertThat(bridged).allSatisfy(publisher -> assertThat(
+            assertThat(withoutEntity)
+                    .allSatisfy(published -> assertThat(published).failsWithin(Duration.ofSeconds(10)));
+            assertThat(plain).allSatisfy(publisher -> assertThat(
                             publisher.awaitDisconnect().getReasonCode().getCode())
                     .isEqualTo(0x97));
 
@@ -80,7 +80,6 @@ class KafkaDownIT {
                     .isEqualTo(0x88);
             assertThat(refusal.getReasonString().orElseThrow().toString()).contains("Kafka");
 
-            MqttTestClient next = stack.client(edge, "next");
             Mqtt5PubAck puback = catchThrowableOfType(
                             Mqtt5PubAckException.class,
                             () -> next.publish("t", MqttQos.AT_LEAST_ONCE, "known down", "entity", "x"))
@@ -90,40 +89,13 @@ class KafkaDownIT {
             next.publish("t", MqttQos.AT_MOST_ONCE, "dropped", "entity", "x");
             await().until(() -> stack.count("hereabouts.edge.dropped", "qos", "0") > 0);
 
-            assertThat(catchThrowableOfType(
-                                    Mqtt5ConnAckException.class, () -> MqttTestClient.create(edge.port(), "unkept too")
-                                            .blocking()
-                                            .connectWith()
-                                            .willPublish(will())
-                                            .send())
-                            .getMqttMessage()
-                            .getReasonCode()
-                            .getCode())
+            assertThat(MqttTestClient.create(edge.port(), "without will").tryConnect())
                     .as("known down")
                     .isEqualTo(0x88);
-            assertThat(stack.count("hereabouts.edge.refused", "reason", "will_kafka_down"))
+            assertThat(stack.count("hereabouts.edge.refused", "reason", "session_unavailable"))
                     .isEqualTo(2);
 
-            Mqtt5SubAck suback = next.subscribe("plain/#", MqttQos.AT_LEAST_ONCE);
-            assertThat(suback.getReasonString().orElseThrow().toString())
-                    .as("it has not waited for the resolver")
-                    .contains("Kafka does not answer");
-            assertThat(suback.getReasonCodes())
-                    .as("plain MQTT goes on")
-                    .containsExactly(Mqtt5SubAckReasonCode.GRANTED_QOS_1);
-            next.publish("plain/x", MqttQos.AT_LEAST_ONCE, "plain");
-            await().untilAsserted(() -> assertThat(next.payloads()).containsExactly("plain"));
-            assertThat(catchThrowableOfType(
-                                    Mqtt5PubAckException.class,
-                                    () -> next.publish("plain/bridged", MqttQos.AT_LEAST_ONCE, "nowhere"))
-                            .getMqttMessage()
-                            .getReasonCode()
-                            .getCode())
-                    .as("other edges would not get it")
-                    .isEqualTo(0x97);
-            next.publish("plain/bridged", MqttQos.AT_MOST_ONCE, "here only");
-            await().untilAsserted(() -> assertThat(next.payloads()).containsExactly("plain", "here only"));
-            await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "not_bridged", "qos", "0") == 1);
+            assertThat(unsuback).as("the session is not stored").isNotDone();
         }
     }
 

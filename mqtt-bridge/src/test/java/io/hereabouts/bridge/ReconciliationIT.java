@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.extension.sdk.api.packets.general.Qos;
-import com.hivemq.extension.sdk.api.services.Services;
-import com.hivemq.extension.sdk.api.services.builder.Builders;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -18,7 +15,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
@@ -28,7 +25,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The orphans that a crash between two writes or a lost connection leaves are reconciled: each kind by itself, on one
@@ -48,9 +44,9 @@ class ReconciliationIT {
     private @Nullable Edge started;
 
     @BeforeAll
-    void crash(@TempDir Path directory) {
+    void crash() {
         pipeline.define(N1, "a1", "a2");
-        Edge first = stack.persistentEdge(directory);
+        Edge first = stack.edge("e");
         for (String id : Set.of("whole", "unknown")) {
             connect(first, id).subscribe(id, QOS_1, "neighborhood", ONE);
         }
@@ -60,7 +56,7 @@ class ReconciliationIT {
                 .filter(key -> key.startsWith("unknown"))
                 .forEach(key -> write(stack.topics.sessions(), key.getBytes(StandardCharsets.UTF_8), null));
         write(stack.topics.interests(), interest("unwanted"), Framing.encode(new InterestRequest(ONE, 7L)));
-        started = stack.persistentEdge(directory);
+        started = stack.edge("e", b -> b.reconcile(Duration.ofSeconds(1)));
     }
 
     @AfterAll
@@ -84,7 +80,7 @@ class ReconciliationIT {
     }
 
     @Test
-    void shouldEndASessionOfTheBrokerThatKafkaNoLongerHas() {
+    void shouldWithdrawTheInterestOfASessionThatKafkaNoLongerHas() {
         assertThat(hasSession("unknown"))
                 .as("it has to subscribe anew, so it must be told so")
                 .isFalse();
@@ -101,28 +97,6 @@ class ReconciliationIT {
         assertThat(hasSession("whole")).isTrue();
         assertThat(hasSubscription("whole")).isTrue();
         assertThat(hasInterest("whole")).isTrue();
-    }
-
-    /** HiveMQ has stored what it wants, and has not sent the SUBACK. */
-    @Test
-    void shouldRollBackASubscriptionThatGotNoSuback() {
-        MqttTestClient client = connect(edge(), "cut off");
-        client.subscribe("answered", QOS_1, "neighborhood", ONE);
-        Set<String> answered = EdgeStack.stored("cut off");
-        String unanswered = answered.iterator().next().replace("answered", "unanswered");
-        Services.subscriptionStore()
-                .addSubscription(
-                        "cut off",
-                        Builders.topicSubscription()
-                                .topicFilter(unanswered)
-                                .qos(Qos.AT_LEAST_ONCE)
-                                .build())
-                .join();
-
-        client.disconnect();
-
-        assertThat(hasSession("cut off")).isTrue();
-        assertThat(EdgeStack.stored("cut off")).isEqualTo(answered);
     }
 
     @Test

@@ -102,20 +102,20 @@ class RoamingIT {
     }
 
     @Test
-    void shouldMoveBridgedMessagesAndCountOtherPlainOnesAsDropped() {
+    void shouldMoveQueuedMessagesWithoutEntity() {
         try (MqttTestClient client = MqttTestClient.create(east.port(), "plain").startSession(HOUR)) {
-            client.subscribe("bridged/a", QOS_1);
-            client.subscribe("local", QOS_1);
+            client.subscribe("plain/b", QOS_1);
+            client.subscribe("plain/a", QOS_1);
         }
         MqttTestClient atEast = stack.client(east, "at east");
-        atEast.publish("local", QOS_1, "stays");
-        atEast.publish("bridged/a", QOS_1, "follows");
+        atEast.publish("plain/a", QOS_1, "waits");
+        atEast.publish("plain/b", QOS_1, "follows");
 
         MqttTestClient moved = resume(west, "plain");
-        publisher.publish("local", QOS_1, "of west");
+        publisher.publish("plain/a", QOS_1, "of west");
 
-        await().untilAsserted(() -> assertThat(moved.payloads()).containsExactlyInAnyOrder("follows", "of west"));
-        await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "session_moved") == 1);
+        await().untilAsserted(
+                        () -> assertThat(moved.payloads()).containsExactlyInAnyOrder("waits", "follows", "of west"));
         moved.endSession();
     }
 

@@ -43,7 +43,7 @@ class SecuredRestartIT {
 
     /** Leaves a session of alice's, in which a message waits, at an edge, and closes it. */
     private static void leaveSession(String name, String clientId) {
-        Edge edge = secured.persistentEdge(name);
+        Edge edge = secured.another(name);
         MqttTestClient client = secured.client(edge, clientId, "alice");
         assertThat(isResumed(client)).isFalse();
 
@@ -92,7 +92,7 @@ class SecuredRestartIT {
         leaveSession("same", "same-1");
         secured.replace("# the same permissions\n" + secured.text());
 
-        Edge second = secured.persistentEdge("same");
+        Edge second = secured.another("same");
         assertThat(secured.client(second, "same-1", "bob").tryConnect()).isEqualTo(0x87);
         assertThat(secured.refused("connect", "takeover")).isEqualTo(1);
         MqttTestClient again = secured.client(second, "same-1", "alice");
@@ -103,7 +103,7 @@ class SecuredRestartIT {
         again.disconnect();
         second.close();
 
-        Edge third = secured.persistentEdge("same");
+        Edge third = secured.another("same");
         MqttTestClient later = secured.client(third, "same-1", "alice");
         assertThat(isResumed(later)).as("after a second restart").isTrue();
         later.endSession();
@@ -111,7 +111,7 @@ class SecuredRestartIT {
 
     @Test
     void shouldKeepANeighborhoodThatTheAclGrants() throws Exception {
-        Edge first = secured.persistentEdge("near");
+        Edge first = secured.another("near");
         MqttTestClient watcher = secured.client(first, "near-1", "watcher");
         assertThat(isResumed(watcher)).isFalse();
         watcher.blocking()
@@ -123,7 +123,7 @@ class SecuredRestartIT {
         watcher.disconnect();
         first.close();
 
-        Edge second = secured.persistentEdge("near");
+        Edge second = secured.another("near");
         MqttTestClient again = secured.client(second, "near-1", "watcher");
         assertThat(isResumed(again)).isTrue();
         MqttTestClient root = secured.client(second, "speaker", "root");
@@ -145,7 +145,7 @@ class SecuredRestartIT {
         leaveSession("other", "other-1");
         secured.replace(secured.text().replace("- {topics: 'chat/${username}'}", "- {topics: 'chat/#'}"));
 
-        Edge second = secured.persistentEdge("other");
+        Edge second = secured.another("other");
         assertNewSession(second, secured.client(second, "other-1", "alice"));
     }
 
@@ -154,7 +154,7 @@ class SecuredRestartIT {
         secured.replace(secured.text() + "takeover: anyone\n");
         leaveSession("anyone", "anyone-1");
 
-        Edge second = secured.persistentEdge("anyone");
+        Edge second = secured.another("anyone");
         assertNewSession(second, secured.client(second, "anyone-1", "bob"));
     }
 
@@ -169,7 +169,7 @@ class SecuredRestartIT {
         anybody.disconnect();
         open.close();
 
-        Edge second = secured.persistentEdge("open");
+        Edge second = secured.another("open");
         assertNewSession(second, secured.client(second, "open-1", "alice"));
     }
 }

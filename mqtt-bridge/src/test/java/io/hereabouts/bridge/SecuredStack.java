@@ -141,11 +141,6 @@ final class SecuredStack implements AutoCloseable {
         return stack.edge(name, b -> b.strictEntities(true).security(security()));
     }
 
-    /** The same, with sessions that outlive it: to be closed and started again. */
-    Edge persistentEdge(String name) {
-        return stack.edge(name, b -> b.security(security()));
-    }
-
     private Optional<SecuritySettings> security() {
         return Optional.of(new SecuritySettings(file, Duration.ofMillis(50), true));
     }

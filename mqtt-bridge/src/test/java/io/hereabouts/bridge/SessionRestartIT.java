@@ -13,7 +13,6 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Persistent sessions across a restart of their edge. */
 class SessionRestartIT {
@@ -33,9 +31,6 @@ class SessionRestartIT {
     private static final NeighborhoodId N1 = neighborhood(ONE);
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
     private static final MqttQos QOS_2 = MqttQos.EXACTLY_ONCE;
-
-    @TempDir
-    Path directory;
 
     private final EdgeStack stack = new EdgeStack();
     private final ScriptedPipeline pipeline = stack.pipeline();
@@ -63,7 +58,7 @@ class SessionRestartIT {
     @Test
     @Tag("slow")
     void shouldDeliverInOrderWhatCameWhileTheEdgeWasDown() {
-        Edge first = stack.persistentEdge(directory);
+        Edge first = stack.edge("e");
         MqttTestClient persistent = persistent(first, "offline");
         persistent.subscribe("t", QOS_2, "neighborhood", ONE, "neighborhood-id", "here");
         persistent.subscribe("p/+", QOS_1);
@@ -76,7 +71,7 @@ class SessionRestartIT {
         assertThat(stack.subscriptions()).hasSize(3);
         publish(publisher, 300, 600);
 
-        Edge second = stack.persistentEdge(directory);
+        Edge second = stack.edge("e");
         MqttTestClient again = resume(second, "offline");
         await().until(() -> numbers(again).size() >= 600);
         publish(publisher, 600, 610);
@@ -106,7 +101,7 @@ class SessionRestartIT {
         int clients = 8;
         byte[] incompressible = new byte[1_000_000];
         new Random(1).nextBytes(incompressible);
-        Edge first = stack.persistentEdge(directory);
+        Edge first = stack.edge("e");
         for (int c = 0; c < clients; c++) {
             MqttTestClient persistent = persistent(first, "offline-" + c);
             persistent.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "name-" + c);
@@ -126,7 +121,7 @@ class SessionRestartIT {
                         .mapToInt(record -> record.serializedValueSize())
                         .sum())
                 .isLessThan(incompressible.length);
-        Edge second = stack.persistentEdge(directory);
+        Edge second = stack.edge("e");
         for (int c = 0; c < clients; c++) {
             MqttTestClient again = resume(second, "offline-" + c);
             Mqtt5Publish copy = await().until(again.received()::poll, Objects::nonNull);
@@ -139,7 +134,7 @@ class SessionRestartIT {
     @Test
     @Tag("slow")
     void shouldResumeAClientThatWasInTheMiddleOfAQos2Exchange() throws Exception {
-        Edge first = stack.persistentEdge(directory);
+        Edge first = stack.edge("e");
         MqttTestClient publisher = stack.client(first, "p");
         try (RawMqtt leaves = new RawMqtt(first.port(), "127.0.0.1")) {
             byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
@@ -154,7 +149,7 @@ class SessionRestartIT {
         }
         first.close();
 
-        Edge second = stack.persistentEdge(directory);
+        Edge second = stack.edge("e");
         stack.client(second, "p").publish("p", QOS_1, "new");
 
         MqttTestClient again = resume(second, "leaves");
@@ -163,11 +158,11 @@ class SessionRestartIT {
 
     @Test
     void shouldWriteAQos2PublishOnceUntilItIsReleasedWhateverDupSays() throws Exception {
-        Edge first = stack.persistentEdge(directory);
+        Edge first = stack.edge("e");
         assertThat(RawMqtt.inSession(first, true, "t", "x", "same")).isZero();
         first.close();
 
-        try (RawMqtt back = new RawMqtt(stack.persistentEdge(directory).port(), "127.0.0.1")) {
+        try (RawMqtt back = new RawMqtt(stack.edge("e").port(), "127.0.0.1")) {
             byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
             back.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry, false);
             assertThat(back.reason()).isZero();
@@ -185,28 +180,9 @@ class SessionRestartIT {
     }
 
     @Test
-    void shouldKeepPlainMessagesThoughKafkaHasForgottenTheEdge() {
-        Edge first = stack.persistentEdge(directory);
-        try (MqttTestClient client = persistent(first, "plain")) {
-            client.subscribe("p", QOS_1);
-        }
-        stack.client(first, "p").publish("p", QOS_1, "waits");
-        first.close();
-        for (String topic : List.of(stack.topics.sessions(), stack.topics.edges())) {
-            stack.table(topic)
-                    .keySet()
-                    .forEach(key -> stack.write(topic, 0, key.getBytes(StandardCharsets.UTF_8), null));
-        }
-
-        MqttTestClient again = resume(stack.persistentEdge(directory), "plain");
-
-        await().untilAsserted(() -> assertThat(again.payloads()).containsExactly("waits"));
-    }
-
-    @Test
     @Tag("slow")
     void shouldGiveUpSessionsThatGoToAnotherEdgeBeforeOrAfterTheRestart() {
-        Edge first = stack.persistentEdge(directory);
+        Edge first = stack.edge("e");
         for (String id : List.of("before", "after")) {
             MqttTestClient client = persistent(first, id);
             client.subscribe("t", QOS_1, "neighborhood", ONE);
@@ -217,14 +193,13 @@ class SessionRestartIT {
         Edge other = stack.edge("other");
         MqttTestClient before = resume(other, "before");
 
-        stack.persistentEdge(directory);
+        Edge second = stack.edge("e");
 
-        assertThat(EdgeStack.stored("before"))
-                .as("of the edge that was started last")
-                .isEmpty();
+        await().until(() -> second.subscriptions("before").isEmpty());
+        assertThat(second.subscriptions("after")).hasSize(2);
         assertThat(stack.claims("after")).containsExactly("e");
         MqttTestClient after = resume(other, "after");
-        await().until(() -> EdgeStack.stored("after").isEmpty());
+        await().until(() -> second.subscriptions("after").isEmpty());
         await().untilAsserted(() -> assertThat(pipeline.interests())
                 .extracting(interest -> interest.edge().value())
                 .containsOnly("other"));

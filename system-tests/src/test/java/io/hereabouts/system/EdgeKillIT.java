@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,9 +172,62 @@ class EdgeKillIT {
 
         MqttTestClient back =
                 started.add(MqttTestClient.create(inProcess("victim").port(), "car"));
-        assertThat(back.resumeSession(0)).as("also without its disk").isTrue();
+        assertThat(back.resumeSession(0)).isTrue();
         publisher.publish("t", MqttQos.AT_LEAST_ONCE, "new", "entity", neighbor());
         await().atMost(SOON).untilAsserted(() -> assertThat(back.payloads()).containsExactly("new"));
+    }
+
+    /** Twenty devices each come from a killed edge, from a running edge, and from the edge that they reconnect to. */
+    @Test
+    void shouldShowDevicesAsOnlineThatReconnectAtOnce() throws Exception {
+        ChildProcess victim = edge("victim", 0);
+        int target = inProcess("target").port();
+        List<Integer> origins = List.of(inProcess("alive").port(), target, victim.port("mqtt"));
+        int devices = 20 * origins.size();
+        MqttTestClient monitor = started.add(MqttTestClient.connected(target, "monitor"));
+        monitor.subscribe("presence/#", MqttQos.AT_MOST_ONCE);
+        IntStream.range(0, devices)
+                .mapToObj(i -> connectDevice(origins.get(i / 20), i, true))
+                .toList()
+                .forEach(CompletableFuture::join);
+        await().atMost(SOON).until(() -> monitor.received().size() == devices);
+
+        victim.kill();
+        IntStream.range(0, devices)
+                .mapToObj(i -> connectDevice(target, i, i % 5 != 0))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        await().atMost(SOON).until(() -> monitor.received().size() >= 3 * devices);
+        Map<String, List<String>> histories = monitor.received().stream()
+                .collect(Collectors.groupingBy(
+                        message -> message.getTopic().toString(),
+                        Collectors.mapping(MqttPackets::payload, Collectors.toList())));
+        assertThat(histories)
+                .allSatisfy((topic, history) ->
+                        assertThat(history).as(topic).containsExactly("online", "offline", "online"));
+        MqttTestClient late = started.add(MqttTestClient.connected(target, "late"));
+        late.subscribe("presence/#", MqttQos.AT_LEAST_ONCE);
+        await().atMost(SOON).until(() -> late.received().size() >= devices);
+        assertThat(late.payloads()).containsOnly("online");
+    }
+
+    /** Connects and publishes "online". The number decides on the will's QoS, on the entity and on Clean Start. */
+    private CompletableFuture<?> connectDevice(int port, int number, boolean hasWill) {
+        String topic = "presence/" + number;
+        String[] entity = number % 2 == 0 ? new String[0] : new String[] {"entity", neighbor()};
+        boolean cleanStart = number % 4 < 2;
+        Mqtt5Publish offline = MqttPackets.message(topic, MqttQos.values()[number % 3], "offline", entity);
+        Mqtt5Publish online = MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, "online", entity);
+        var device =
+                started.add(MqttTestClient.create(port, "device " + number)).async();
+        return device.connectWith()
+                .cleanStart(cleanStart)
+                .sessionExpiryInterval(cleanStart ? 0 : 3_600)
+                .willPublish(hasWill ? offline.extend().retain(true).build() : null)
+                .send()
+                .thenCompose(
+                        connack -> device.publish(online.extend().retain(true).build()));
     }
 
     private Edge inProcess(String id) {

@@ -86,6 +86,7 @@ class OperationsIT {
                             .anyMatch(sample -> sample.getKey().startsWith("jvm_memory_used_bytes{"));
                 });
 
+                MqttTestClient client = MqttTestClient.connected(stack.mqttPort(), "away");
                 kafka.close();
                 await().atMost(SOON).untilAsserted(() -> assertThat(
                                 http.get("/health/ready").body())
@@ -93,7 +94,7 @@ class OperationsIT {
                         .contains("{\"component\":\"resolver\",\"state\":\"not_ready\"")
                         .contains("{\"component\":\"edge\",\"state\":\"not_ready\"")
                         .contains("Kafka at " + stack.kafkaServers() + " does not answer"));
-                try (MqttTestClient client = MqttTestClient.connected(stack.mqttPort(), "away")) {
+                try (client) {
                     assertThat(client.publishAsync("t", 1, "x", CITY.centralZone())
                                     .join()
                                     .refused())

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,18 +107,19 @@ class OutageIT {
 
             MqttTestClient exact = MqttTestClient.create(stack.mqttPort(), "exact");
             exact.resumeSession(600);
+            MqttTestClient late = MqttTestClient.create(stack.mqttPort(), "late");
+            late.resumeSession(600);
+            List<MqttTestClient> publishers = IntStream.range(0, 5)
+                    .mapToObj(i -> MqttTestClient.connected(stack.mqttPort(), "publisher-" + i))
+                    .toList();
 
             kafka.close();
             CompletableFuture<Ack> once = exact.publishAsync("t", 2, "once", NEIGHBOR);
-            for (int attempt = 0; attempt < 2; attempt++) {
-                await().atMost(Duration.ofSeconds(20))
-                        .until(() -> exact.async().getState() == MqttClientState.DISCONNECTED);
-                // it sends the PUBLISH again, which HiveMQ would answer with success
-                exact.resumeSession(600);
-            }
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() -> exact.async().getState() == MqttClientState.DISCONNECTED);
             assertThat(once).as("no PUBREC").isNotDone();
-            for (int i = 0; i < 5; i++) {
-                try (MqttTestClient publisher = MqttTestClient.connected(stack.mqttPort(), "publisher-" + i)) {
+            for (MqttTestClient publisher : publishers) {
+                try (publisher) {
                     Ack ack = publisher.publishAsync("t", 1, "away", NEIGHBOR).join();
                     assertThat(ack.refused()).as("%s", ack).isTrue();
                     assertThat(ack.code()).isEqualTo(0x97);
@@ -125,13 +127,14 @@ class OutageIT {
                 }
             }
 
-            MqttTestClient late = MqttTestClient.create(stack.mqttPort(), "late");
-            late.resumeSession(600);
+            assertThat(MqttTestClient.create(stack.mqttPort(), "new").tryConnect())
+                    .isEqualTo(0x88);
+
             CompletableFuture<Ack> onceLate = late.publishAsync("t", 2, "once, late", NEIGHBOR);
             await().atMost(Duration.ofSeconds(20)).until(() -> late.async().getState() == MqttClientState.DISCONNECTED);
 
             kafka = EmbeddedKafka.launch(directory.resolve("kafka"), kafka.port());
-            await().atMost(Duration.ofMinutes(2)).until(() -> {
+            await().atMost(Duration.ofMinutes(2)).ignoreExceptions().until(() -> {
                 try (MqttTestClient publisher = MqttTestClient.connected(stack.mqttPort(), "publisher")) {
                     return publisher
                                     .publishAsync("t", 1, "back", NEIGHBOR)

@@ -80,7 +80,6 @@ class RollingRestartIT {
                         "mqtt.port", String.valueOf(Ports.free()),
                         "mqtt.proxy-protocol", "true",
                         "http.port", String.valueOf(Ports.free()),
-                        "bridge.topics", "#",
                         "edge.id", id,
                         "data", directory.resolve(id).toString())));
     }

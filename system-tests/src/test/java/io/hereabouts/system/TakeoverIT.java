@@ -89,7 +89,6 @@ class TakeoverIT {
         }
     }
 
-    /** Many, because the end of a session races with the end of its connection inside HiveMQ. */
     @Test
     void shouldLeaveNoSessionBehind() throws Exception {
         List<String> ids = IntStream.range(0, 60).mapToObj(i -> "mover " + i).toList();

@@ -117,12 +117,6 @@ class WillIT {
         received.clear();
     }
 
-    /** A plain SUBACK does not wait for routers. */
-    private boolean hasPlainInterest() {
-        return CompactedView.of(stack.kafka, stack.topics.filters()).keySet().stream()
-                .anyMatch(key -> key.contains("I|*|" + topic + "|east"));
-    }
-
     private void assertNoWillStored() {
         await().atMost(SOON).until(() -> storedWills("").isEmpty());
     }
@@ -138,7 +132,6 @@ class WillIT {
         MqttTestClient plain = MqttTestClient.create(stack.east.port(), "plain");
         plain.connect();
         plain.subscribe(topic, MqttQos.AT_LEAST_ONCE);
-        await().atMost(SOON).until(() -> hasPlainInterest());
         for (MqttQos qos : MqttQos.values()) {
             MqttTestClient.create(stack.proxy.port(), "mourner")
                     .async()
@@ -180,9 +173,7 @@ class WillIT {
             stack.proxy.restore();
             assertReceivedOnly("gone");
             await().atMost(SOON).until(() -> plain.payloads().contains("marker"));
-            assertThat(plain.payloads())
-                    .as("once, by the edge, and not by the broker besides")
-                    .containsExactlyInAnyOrder("gone", "marker");
+            assertThat(plain.payloads()).containsExactlyInAnyOrder("gone", "marker");
             plain.received().clear();
             assertNoWillStored();
         }
