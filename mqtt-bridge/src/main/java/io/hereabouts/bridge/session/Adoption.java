@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses the sessions of silent edges that this edge is to claim; rendezvous hashing shares them out. Their edge gets
- * {@code adoptAfter} to return, since its messages without entity do not move; less if a will is due. Owned by the
- * edge's thread.
+ * Chooses the sessions that this edge adopts from silent edges. Rendezvous hashing divides the sessions among the
+ * running edges. A silent edge gets {@code adoptAfter} to return, so that a restart does not move all its sessions. A
+ * session with a due will is adopted sooner. Confined to the edge loop.
  */
 final class Adoption {
 
-    /** As long as routers take an edge for alive by default. */
+    /** The silence after which a due will is adopted. By default, routers give up on an edge after as long. */
     private static final Duration WILL_SILENCE = Duration.ofSeconds(30);
 
     private static final int MAX_PER_ROUND = 1_000;
 
-    /** All sessions are looked at so often in any case: a claim may be of an edge that has no checkpoint. */
+    /** How often all sessions are scanned in any case, to find the claims of edges that have no checkpoint. */
     private static final int ROUNDS_PER_SWEEP = 60;
 
     private final Peers peers;
@@ -32,7 +32,7 @@ final class Adoption {
     private final Duration adoptAfter;
     private long rounds;
 
-    /** The edges that were down at the last look, and had no sessions. */
+    /** The edges that were down and had no sessions at the last scan. */
     private Set<String> vacant = Set.of();
 
     Adoption(Peers peers, InstantSource clock, Duration adoptAfter) {
@@ -41,7 +41,10 @@ final class Adoption {
         this.adoptAfter = adoptAfter;
     }
 
-    /** The claims to be succeeded now. To be called once in a round; linear in the sessions while one that is down has any. */
+    /**
+     * Returns the claims to adopt now. Must be called once per round. Scans all sessions for as long as an edge that is
+     * down owns a session.
+     */
     List<StoredClaim> due() {
         Set<String> down = new HashSet<>(peers.registry().checkpoints().keySet());
         down.removeIf(peers::isResponsive);

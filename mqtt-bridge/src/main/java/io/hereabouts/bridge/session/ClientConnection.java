@@ -7,21 +7,21 @@ import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that has been authenticated and waits for its CONNACK, or has got it. Called on the edge's thread. */
+/** An authenticated connection, as its session sees it. All methods are called on the edge loop. */
 public interface ClientConnection extends Link {
 
     /**
-     * What its CONNECT asks for.
+     * The fields of a CONNECT that concern the session.
      *
-     * @param will null if there is none
+     * @param will null if the CONNECT has no will
      */
     record Request(
             String client, boolean cleanStart, long expirySeconds, Identity identity, @Nullable ClientWill will) {}
 
     /**
-     * Who has connected.
+     * The result of a client's authentication.
      *
-     * @param user that the client id is to belong to; null: anybody may take it
+     * @param user the user who will own the client id; null if any user may take the client id over
      * @param admission how the client was authenticated; null without a security file
      */
     record Identity(@Nullable String user, @Nullable StoredAdmission admission) {
@@ -33,9 +33,9 @@ public interface ClientConnection extends Link {
     }
 
     /**
-     * The other end, for operators. What is not known is empty.
+     * Describes the client to operators. An unknown value is the empty string.
      *
-     * @param user proved only if there is a security file
+     * @param user the user name, which is verified only if there is a security file
      * @param protocol the MQTT version: 3.1, 3.1.1 or 5.0
      */
     record Remote(String user, String address, String protocol) {}
@@ -44,7 +44,7 @@ public interface ClientConnection extends Link {
 
     Remote remote();
 
-    /** Unique in this run of the edge. */
+    /** Returns a number that no other connection has in this run of the edge. */
     long number();
 
     /** Sends the CONNACK. */
@@ -53,7 +53,7 @@ public interface ClientConnection extends Link {
     /**
      * Sends a CONNACK with an error.
      *
-     * @param tag of the counter
+     * @param tag the value of the tag {@code reason} in the counter of refusals
      */
     void refuse(String tag, ReasonCode code, String reason);
 
@@ -64,6 +64,6 @@ public interface ClientConnection extends Link {
      */
     void takenOver(String tag, ReasonCode code, String reason);
 
-    /** Takes no more PUBLISH packets, and ends the connection once those before are acknowledged. */
+    /** Stops accepting PUBLISH packets, and ends the connection once the accepted packets are acknowledged. */
     void drain();
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       the session under its own claim, and deletes the earlier ones.
  * </ol>
  *
- * <p>A crash between any two writes leaves a session that the next claim finds. Has no I/O. Owned by the edge's thread.
+ * <p>A crash between any two writes leaves a session that the next claim finds. Has no I/O. Confined to the edge loop.
  */
 final class HandOver {
 
@@ -48,7 +48,7 @@ final class HandOver {
 
     private long lastClaim;
 
-    /** @param claims of this edge by client; only this class changes it */
+    /** @param claims this edge's claims by client id; only this class changes the map */
     HandOver(
             Peers peers,
             String run,
@@ -66,7 +66,11 @@ final class HandOver {
         this.writer = writer;
     }
 
-    /** Claims a client id that this edge has no claim of. */
+    /**
+     * Returns this edge's claim of the client id, after making one if necessary.
+     *
+     * @param adopts the id of the claim that is adopted; null if a client has connected
+     */
     OwnClaim claimIfAbsent(String client, @Nullable String user, boolean cleanStart, @Nullable String adopts) {
         OwnClaim existing = claims.get(client);
         if (existing != null) {
@@ -79,7 +83,7 @@ final class HandOver {
         return own;
     }
 
-    /** Takes up the last claim that an earlier run of this edge has made of the client id, where it left off. */
+    /** Continues with the last claim of the client id that an earlier run of this edge has made. */
     void recover(String client) {
         StoredClaim stored = null;
         for (StoredClaim each : peers.registry().records(client)) {
@@ -99,7 +103,7 @@ final class HandOver {
         SessionEncoder.written(own, stored);
         if (stored.hasCursor()) {
             own.apply(Transition.RECOVER);
-            // the successor decides on the wills and the expiry of a session that it has claimed
+            // A session that was already released belongs to the successor, including its wills.
             if (isOwner(stored) || !stored.cursor().getReleased()) {
                 lifecycle.restore(own, stored, true);
                 own.written.session = own.session;
@@ -240,7 +244,8 @@ final class HandOver {
         Runnable reassignShared = lifecycle.handOver(own);
         claims.remove(own.client);
         writer.afterCommit(() -> {
-            // a successor that has deleted the claim by now did not wait for the last cursor
+            // If the successor has already deleted the claim, it has not seen the shared copies in the last cursor.
+            // They are given to other members of their groups.
             if (peers.registry()
                     .find(own.client, own.id)
                     .filter(stored -> !stored.isOrphan())
@@ -250,7 +255,7 @@ final class HandOver {
         });
     }
 
-    /** Deletes the client's claim if nothing is left under it. */
+    /** Deletes the client's claim if it has neither a session nor a will. */
     void dropIfUnused(String client) {
         OwnClaim own = claims.get(client);
         if (own == null || own.session != null || !lifecycle.wills.of(client).isEmpty()) {

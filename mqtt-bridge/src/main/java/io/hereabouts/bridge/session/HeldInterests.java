@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Keeps this edge's interests for sessions that have left it, for as long as they read its deliveries: until their
- * owner has stored a cursor that names another edge, or has ended them. Owned by the edge's thread.
+ * Keeps this edge's interests for sessions that have moved away but still read this edge's deliveries. The interests
+ * are released when the new owner ends the session, or stores a cursor that names another edge. Confined to the edge
+ * loop.
  */
 final class HeldInterests {
 
@@ -36,7 +37,7 @@ final class HeldInterests {
         update(client);
     }
 
-    /** Holds again what an earlier run of the edge held for a session that is not here. */
+    /** Requests the interests again that an earlier run of this edge held for the client. */
     void restore(String client) {
         peers.registry().claims(client).stream()
                 .filter(this::readsThisEdge)
@@ -44,7 +45,7 @@ final class HeldInterests {
                 .ifPresent(stored -> hold(client, SubscriptionCodec.decode(stored)));
     }
 
-    /** The client's records in Kafka have changed. An owner deletes earlier claims once its cursor is stored. */
+    /** Releases the client's interests if no stored claim needs them any more. */
     void update(String client) {
         if (byClient.containsKey(client)) {
             List<StoredClaim> claims = peers.registry().claims(client);

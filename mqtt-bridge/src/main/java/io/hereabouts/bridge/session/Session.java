@@ -4,7 +4,7 @@ import io.hereabouts.bridge.delivery.Outbox;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import org.jspecify.annotations.Nullable;
 
-/** An MQTT session at this edge, but for its subscriptions and wills. Owned by the edge's thread. */
+/** The data of an MQTT session, apart from its subscriptions and wills. Confined to the edge loop. */
 final class Session {
 
     final Outbox outbox;
@@ -16,7 +16,7 @@ final class Session {
     @Nullable
     ClientConnection connection;
 
-    /** Milliseconds since 1970; of no meaning while there is a connection. */
+    /** When the last connection ended, in milliseconds since 1970. Ignored while there is a connection. */
     long disconnectedAt;
 
     Session(Outbox outbox, ReceivedPublishes received, String aclDigest) {
@@ -25,7 +25,7 @@ final class Session {
         this.aclDigest = aclDigest;
     }
 
-    /** Whether it outlives its connection. */
+    /** Whether the session outlives its connection. */
     boolean isPersistent() {
         return expirySeconds > 0;
     }
@@ -34,7 +34,7 @@ final class Session {
         return connection == null && isExpired(disconnectedAt, expirySeconds, now);
     }
 
-    /** The longest interval means never (MQTT 5.0 §3.1.2.11.2); it is 136 years. */
+    /** The interval that means "never" (MQTT 5.0 §3.1.2.11.2) needs no special case, because it is 136 years. */
     static boolean isExpired(long disconnectedAt, long expirySeconds, long now) {
         return expirySeconds == 0 || now >= disconnectedAt + expirySeconds * 1_000;
     }

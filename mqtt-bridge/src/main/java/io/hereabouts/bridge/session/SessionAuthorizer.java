@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Ends the sessions that the security file no longer allows: offline sessions whose user has another ACL, and members
  * of groups that are now reserved for others. Sessions are checked when the file changes and when they are restored.
  * Also decides which neighborhoods a session {@linkplain SessionTable#mayInspect may inspect}, so it has to be the
- * first session listener. Owned by the edge's thread.
+ * first session listener. Confined to the edge loop.
  */
 public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
 

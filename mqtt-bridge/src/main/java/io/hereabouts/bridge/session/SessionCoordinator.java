@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sessions of one edge as a state machine: connections, records of the Kafka topic {@code sessions} and time go in;
- * packets, records and calls of the broker come out. Has no I/O, so that a simulation runs the same code as an edge.
- * Owned by the edge's thread.
+ * Drives the {@link SessionState} of every client id at one edge. The inputs are connections, records of the Kafka
+ * topic {@code sessions}, and time. The outputs are packets and records. Performs no I/O, so that a simulation runs the
+ * same code as an edge. Confined to the edge loop.
  */
 final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, SubscriptionService.Storage {
 
@@ -95,7 +95,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         this.transfer = new SessionTransfer(peers.registry(), this, subscriptions.table(), deliveries);
     }
 
-    /** Restores the sessions of an earlier run. To be called first, when the registry has all that Kafka had. */
+    /** Restores the sessions of an earlier run. Must be called first, after the store was read to its end. */
     void recover() {
         for (String client : List.copyOf(peers.registry().clients())) {
             handOver.recover(client);
@@ -104,7 +104,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         writer.schedule();
     }
 
-    /** The next record of the Kafka topic. */
+    /** Applies the next record of the Kafka topic {@code sessions}. */
     void read(ConsumerRecord<byte[], byte[]> record) {
         SessionKey key = peers.registry().apply(record).orElse(null);
         if (key == null) {
@@ -119,7 +119,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
             }
             return;
         }
-        // what a zombie wrote under a claim after its successor had last read it
+        // A zombie may have written under a claim that its successor has deleted. Such records are removed.
         if (record.value() != null || key.part().equals(SessionKey.CLAIM)) {
             peers.registry()
                     .find(key.client(), key.claim())
@@ -174,10 +174,10 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
                 .isPresent();
     }
 
-    /** A connection has been authenticated. */
+    /** See {@link Sessions#connect}. */
     void connect(ClientConnection connection) {
         String client = connection.request().client();
-        // the broker has ended it
+        // HiveMQ has already closed the client's previous connection, but may report that later.
         connectionOf(client)
                 .ifPresent(before -> close(before, false, before.request().expirySeconds()));
         if (draining) {
@@ -193,12 +193,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         connection.refuse("stopping", ReasonCode.SERVER_UNAVAILABLE, "the edge is stopping, connect to another");
     }
 
-    /**
-     * A connection has ended.
-     *
-     * @param normal whether by a DISCONNECT with reason 0x00
-     * @param expirySeconds how long its session lasts from now on
-     */
+    /** See {@link Sessions#closed}. */
     void closed(ClientConnection connection, boolean normal, long expirySeconds) {
         close(connection, normal, expirySeconds);
         advance(connection.request().client());
@@ -274,7 +269,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         deliveries.catchUp();
     }
 
-    /** Interests may have become active. */
+    /** See {@link Sessions#interestsChanged}. */
     void interestsChanged() {
         connects.interestsChanged();
         deliveries.catchUp();
@@ -352,7 +347,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         return claims.isEmpty() && lifecycle.held.isEmpty();
     }
 
-    /** Accepts no more connections, and ends those that there are once their PUBLISH packets are acknowledged. */
+    /** Refuses new connections, and ends each open connection once its PUBLISH packets are acknowledged. */
     void drain() {
         draining = true;
         for (String client : connects.clients()) {
@@ -363,7 +358,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         connections().forEach(ClientConnection::drain);
     }
 
-    /** Takes the connections that are still open for lost. */
+    /** Treats the connections that are still open as lost. */
     void closeAll() {
         connections()
                 .forEach(connection ->
@@ -376,7 +371,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
                 .toList();
     }
 
-    /** Whether all connections have ended, and nothing of theirs is on its way to Kafka. */
+    /** Whether all connections have ended, and Kafka has their due wills and their QoS 2 publications. */
     boolean isDrained() {
         return connections().isEmpty()
                 && !deliveries.outboxes().isReassigning()

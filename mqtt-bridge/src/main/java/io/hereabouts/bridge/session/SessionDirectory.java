@@ -11,14 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who has a session at this edge, by client id. Logs connects and disconnects to {@code hereabouts.connections} at DEBUG.
- * The edge's thread writes it and any thread reads it, so that a search holds up no delivery.
+ * Lists the clients that have a session at this edge, for operators. Logs connects and disconnects to {@code
+ * hereabouts.connections} at DEBUG. Only the edge loop writes the list. Any thread may read it, so that a search delays
+ * no delivery.
  */
 public final class SessionDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger("hereabouts.connections");
 
-    /** @param remote of its latest connection; only the user is known of a session that was restored */
+    /** @param remote describes the latest connection; for a restored session, only the user is known */
     public record Entry(String client, boolean connected, ClientConnection.Remote remote) {}
 
     private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
@@ -29,7 +30,7 @@ public final class SessionDirectory {
         return Optional.ofNullable(entries.get(client));
     }
 
-    /** Ordered by client id, and weakly consistent. */
+    /** Returns the entries in the order of their client ids. The stream may miss concurrent changes. */
     public Stream<Entry> all() {
         return entries.values().stream();
     }

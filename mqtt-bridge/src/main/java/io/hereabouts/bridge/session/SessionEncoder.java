@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the session under a claim into the records by which Kafka's differs from it. Owned by the edge's thread. */
+/** Encodes the changes of a session since its last write as records. Confined to the edge loop. */
 final class SessionEncoder {
 
     private final SessionTable sessions;
@@ -50,7 +50,7 @@ final class SessionEncoder {
         this.registry = registry;
     }
 
-    /** Takes note of what an earlier run of the edge has written under the claim. */
+    /** Initializes the {@link WrittenSession} of a claim from the records of an earlier run. */
     static void written(OwnClaim own, StoredClaim stored) {
         WrittenSession written = own.written;
         written.claim = stored.claim();
@@ -66,8 +66,9 @@ final class SessionEncoder {
     }
 
     /**
-     * Adds the records, in an order of which each prefix leaves a whole session: new parts, the cursor, then deletions.
-     * A session without a cursor is not restored; it has its subscriptions in Kafka for diagnostics only.
+     * Adds the new parts, then the cursor, then the tombstones. In this order, a crash after any record leaves a
+     * complete session. A session without a cursor is never restored; its subscriptions are stored only for
+     * diagnostics.
      *
      * @param lagging see {@link StoredOutbox#of}
      */
@@ -94,13 +95,13 @@ final class SessionEncoder {
         WrittenSession written = own.written;
         Map<String, Object> parts = new LinkedHashMap<>();
         wills.of(own.client).forEach(will -> parts.put(will.part(), will));
-        // while it catches up, its cursor keeps the interests of its old edge
+        // A session that is catching up needs a cursor, so that its old edge keeps the session's interests.
         boolean hasQueue = session != null && (session.isPersistent() || session.outbox.isCatchingUp());
         boolean hasCursor = hasQueue || !parts.isEmpty();
         boolean hadCursor = written.cursor != Cursor.NONE;
         written.cursor = hasCursor ? Cursor.WILLS_ONLY : Cursor.NONE;
         if (hasCursor) {
-            // a will that is on its way to Kafka outlives its session
+            // A due will outlives its session, and has to be authorized by the edge that publishes it.
             Optional.ofNullable(sessions.admissionOf(own.client))
                     .or(() -> wills.of(own.client).stream().findFirst().map(ClientWill::admission))
                     .ifPresent(admission -> parts.put(SessionKey.ADMISSION, admission));
@@ -177,7 +178,7 @@ final class SessionEncoder {
         return part instanceof ClientWill will ? will.encode() : (byte[]) part;
     }
 
-    /** Void claims go first: they would become valid without the claim that they lost to. */
+    /** Deletes void claims first, because they would become valid without the claim that they lost to. */
     private void deleteEarlier(OwnClaim own, List<SessionLog.Entry> out) {
         List<StoredClaim> valid = registry.claims(own.client);
         registry.records(own.client).stream()

@@ -43,8 +43,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins, restores and ends the sessions under this edge's claims, in all features that keep something of them. Has no
- * I/O. Owned by the edge's thread.
+ * Carries out the transitions that begin, restore, connect, disconnect and end a session. Each method updates all
+ * features that hold a part of the session, such as subscriptions, the outbox and wills. Performs no I/O. Confined to
+ * the edge loop.
  */
 final class SessionLifecycle {
 
@@ -103,9 +104,9 @@ final class SessionLifecycle {
     }
 
     /**
-     * Takes over a stored session.
+     * Loads a stored session, and schedules its wills. An expired session is ended instead.
      *
-     * @param resumable false to end it, as is one that has expired
+     * @param resumable false to end the session even if it has not expired
      */
     void restore(OwnClaim own, StoredClaim stored, boolean resumable) {
         SessionCursor cursor = stored.cursor();
@@ -114,7 +115,7 @@ final class SessionLifecycle {
         Outbox outbox = decode(stored, cursor.getQueue());
         boolean resumes =
                 resumable && outbox != null && !Session.isExpired(disconnectedAt, cursor.getExpiryInterval(), now);
-        // first, because wills are published there
+        // The location is restored first, because a will is published at the client's last location.
         StoredLocation location = cursor.getLocation();
         if (location != null && Location.isValid(location.getLon(), location.getLat())) {
             table.locations().put(own.client, LastLocation.of(location), now);
@@ -189,7 +190,7 @@ final class SessionLifecycle {
         }
     }
 
-    /** A connection takes the session; its CONNACK follows with {@link #online}. */
+    /** Gives a connection the existing session, or else a new session. {@link #accept} sends the CONNACK. */
     void attach(OwnClaim own, ClientConnection connection) {
         ClientConnection.Request request = connection.request();
         ClientConnection.Identity identity = request.identity();
@@ -208,7 +209,7 @@ final class SessionLifecycle {
         writer.changed(own);
     }
 
-    /** Sends the CONNACK, and then what waits. */
+    /** Sends the CONNACK, and then the queued messages. */
     void accept(OwnClaim own, ClientConnection connection) {
         Session session = Objects.requireNonNull(own.session);
         boolean sessionPresent = own.state() != SessionState.BEGINNING;
@@ -223,9 +224,9 @@ final class SessionLifecycle {
     }
 
     /**
-     * The session's connection has ended; so does a session that does not outlive it.
+     * Removes the connection from its session, and ends the session if its expiry is 0.
      *
-     * @param normal whether by a DISCONNECT with reason 0x00
+     * @param normal whether the client sent a DISCONNECT with reason 0x00
      */
     void detach(OwnClaim own, Session session, boolean normal, long expirySeconds) {
         if (own.state() != SessionState.ONLINE) {
@@ -250,7 +251,7 @@ final class SessionLifecycle {
         writer.changed(own);
     }
 
-    /** Ends the session, if there is one; it has no connection. */
+    /** Ends the claim's session, if there is one. The session must have no connection. */
     void end(OwnClaim own) {
         Session session = own.session;
         if (session != null) {
@@ -259,7 +260,7 @@ final class SessionLifecycle {
                 own.apply(Transition.END);
             }
             wills.sessionEnded(own.client);
-            // subscriptions first, so that what a member of a group leaves goes to another member
+            // The subscriptions are removed first, so that queued shared copies go to other members.
             remove(own);
             deliveries.end(session.outbox);
             writer.changed(own);

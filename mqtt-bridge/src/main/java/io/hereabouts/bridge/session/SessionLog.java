@@ -11,6 +11,6 @@ public interface SessionLog {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Entry(SessionKey key, byte @Nullable [] value) {}
 
-    /** Appends in order, after all earlier entries, however long that takes; a crash may leave any prefix. */
+    /** Appends the entries in order, without blocking and without a timeout. A crash may leave any prefix. */
     void append(List<Entry> entries);
 }

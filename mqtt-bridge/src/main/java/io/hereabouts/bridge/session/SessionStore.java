@@ -8,15 +8,15 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Where an edge's sessions are stored: the Kafka topic {@code sessions}, or the journal of a field edge. */
 public interface SessionStore {
-    /** What it held at the start; for the edge's thread once it is followed. */
+    /** Returns the stored sessions and checkpoints. After {@link #follow}, only the edge loop may use them. */
     Peers peers();
 
-    /** Passes each further record on, on the edge's thread, when it is durable. */
+    /** Passes each new record to the consumer, on the edge loop, once the record is durable. */
     void follow(Consumer<ConsumerRecord<byte[], byte[]>> each);
 
     SessionLog openWriter();
 
-    /** Where the last run of this edge has left its deliveries. */
+    /** Returns the position up to which the previous run of this edge has read its deliveries. */
     default Optional<LogPosition> checkpoint() {
         Peers peers = peers();
         return peers.checkpoint(peers.self().value()).map(last -> LogPosition.read(peers.self(), last));

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The edge's reader and writer of the Kafka topic {@code sessions}. Writes never time out, and wait for the producer's
- * buffer on a thread of their own, so that none overtakes another. Thread-safe.
+ * Reads and writes the Kafka topic {@code sessions}. To keep their order, writes never time out, and wait for the
+ * producer's buffer on one dedicated thread. Thread-safe.
  */
 public final class SessionTopic implements SessionStore {
 
@@ -34,7 +34,7 @@ public final class SessionTopic implements SessionStore {
     private final Peers peers;
 
     /**
-     * Reads the topic to its end. To be called with the edge's lease.
+     * Reads the topic to its end. The edge must already hold its lease.
      *
      * @throws KafkaException if Kafka is unavailable
      */
@@ -57,7 +57,7 @@ public final class SessionTopic implements SessionStore {
         runtime.follow(new TopicFollower(reader, () -> {
             List<ConsumerRecord<byte[], byte[]>> records = reader.poll();
             if (!records.isEmpty()) {
-                // a task each, so that an error in one loses no other
+                // Each record is a separate task. Waiting for the batch provides backpressure.
                 records.forEach(record -> runtime.loop().execute(() -> each.accept(record)));
                 runtime.loop().submit(() -> true).join();
             }
@@ -88,7 +88,7 @@ public final class SessionTopic implements SessionStore {
         });
     }
 
-    /** Later records must not be taken for a whole commit. */
+    /** Stops the edge after a failed write. Otherwise a later checkpoint would confirm an incomplete commit. */
     private void failed(@Nullable Exception failure, KafkaProducer<?, ?> producer, ExecutorService thread) {
         if (failure != null && !thread.isShutdown() && !runtime.isFenced()) {
             String reason = "Kafka has refused a record of topic "

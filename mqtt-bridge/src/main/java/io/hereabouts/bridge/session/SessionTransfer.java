@@ -18,31 +18,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves sessions between edges that share no {@link SessionStore}, as field edges do. It writes what the other edge
- * would have written to a common one, and {@link HandOver} does the rest. Wills do not move. Owned by the edge's
- * thread.
+ * Moves sessions between field edges, which have no {@link SessionStore} in common. This class writes the records that
+ * the other edge would have written to a common store, and {@link HandOver} then proceeds as usual. Wills do not move.
+ * Confined to the edge loop.
  */
 public final class SessionTransfer {
-    /** The ids of the claims that stand for another edge. */
+    /** The id of the claim that stands for the edge from which a session comes. */
     static final String OFFERED = "offered";
 
     /** The id of the claim that stands for the edge to which a session goes. */
     static final String TAKEN = "taken";
 
     /**
-     * A session that outlives its connection.
+     * A copy of a persistent session, for another edge.
      *
-     * @param user null if anybody may take the client id
-     * @param cursor its queue is a place in the deliveries, and lists no copies; see {@link StoredOutbox#toResume}
+     * @param user the owner of the client id; null if any user may take the client id over
+     * @param cursor holds a position in the deliveries, but no queued copies; see {@link StoredOutbox#toResume}
      */
     public record Snapshot(@Nullable String user, SessionCursor cursor, List<Subscription> subscriptions) {}
 
-    /** Notified on the edge's thread. */
+    /** Observes the sessions of this edge. Called on the edge loop. */
     public interface Listener {
         /** A client has been authenticated; this is the time to {@link #offer} its session. */
         void connecting(ClientConnection.Request request);
 
-        /** Something of the client's session has been stored. */
+        /** A record of the client's session has been stored. */
         void changed(String client);
     }
 
@@ -78,7 +78,7 @@ public final class SessionTransfer {
         return own != null && !own.state().isOwned();
     }
 
-    /** The client's session as it is now; empty if it has none here that outlives its connection. */
+    /** Returns a copy of the client's session, or empty if the client has no persistent session here. */
     public Optional<Snapshot> export(String client) {
         OwnClaim own = sessions.claims.get(client);
         Session session = own == null ? null : own.session;
@@ -91,7 +91,7 @@ public final class SessionTransfer {
                 own.claim.getUser(), SessionEncoder.cursor(own, session, queue, null, table), table.ofClient(client)));
     }
 
-    /** The cursor of a session that has just been exported, with its event state. Linear in that. */
+    /** Adds the event state to the cursor of a session that was just exported. Linear in the state's size. */
     public SessionCursor withEvents(String client, Snapshot session) {
         long from = session.cursor().getQueue().getOffset();
         return SessionCursor.newBuilder(session.cursor())
@@ -99,7 +99,7 @@ public final class SessionTransfer {
                 .build();
     }
 
-    /** Makes it the session that the client resumes. That waits some seconds for {@link #release}. */
+    /** Stores a session for the client to resume. The CONNACK then waits up to 5 s for {@link #release}. */
     public void offer(String client, EdgeId from, Snapshot session) {
         registry.find(client, OFFERED).ifPresent(before -> before.keys().forEach(sessions.writer::delete));
         put(
@@ -123,9 +123,9 @@ public final class SessionTransfer {
     }
 
     /**
-     * Another edge has the client id: ends its connection and forgets its session, if there is one.
+     * Disconnects a client that has connected to another edge, and removes its session here.
      *
-     * @param resumed false if the session ends
+     * @param resumed whether the session continues at the other edge
      */
     public void evict(String client, EdgeId to, boolean resumed) {
         List<String> claims = new ArrayList<>();

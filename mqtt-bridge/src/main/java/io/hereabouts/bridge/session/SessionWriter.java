@@ -22,28 +22,30 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores an edge's sessions by group commit. A commit is the records of all sessions that have changed, then the edge's
- * checkpoint. It is complete when the edge has read that checkpoint back, and with it every claim before it: so a
- * zombie never acts on a write that its successor has not seen.
+ * Stores an edge's sessions by group commit. A commit consists of the records of all changed sessions, followed by the
+ * edge's checkpoint. The commit is complete when the edge has read that checkpoint back. By then the edge has also read
+ * every earlier claim, so a zombie never acts on a write that its successor has not seen.
  *
- * <p>A client that keeps up costs no writes. Each round of a second ends with a checkpoint at the place where it began,
- * and only sessions that still have a copy from before that get a cursor first. Has no I/O. Owned by the edge's thread.
+ * <p>A client that keeps up costs no writes. Each round of one second ends with a checkpoint at the offset where the
+ * round began. Only sessions that still have a copy from before that offset need a cursor of their own.
+ *
+ * <p>Performs no I/O. Confined to the edge loop.
  */
 final class SessionWriter {
 
     private static final long MAX_COMMIT_BYTES = 8L << 20;
 
-    /** A lagging session is written again, at a bounded rate, so that whoever restores it has little to read. */
+    /** A lagging session is written again after this many deliveries, so that a restore has little to read. */
     private static final long REFRESH_RECORDS = 100_000;
 
     private static final long REFRESH_MILLIS = 600_000;
     private static final int REFRESHES_PER_ROUND = 1_000;
 
-    /** What it reports to and asks of the edge. */
+    /** Holds the sessions that the writer stores. */
     interface Owner {
         Map<String, OwnClaim> claims();
 
-        /** A record of the session exceeds what Kafka takes; nothing of this write was sent. */
+        /** Reports that the session was not written, because one of its records exceeds Kafka's size limit. */
         void tooLarge(OwnClaim own);
 
         /** Whether no session depends on the edge. */
@@ -67,7 +69,7 @@ final class SessionWriter {
     private List<Runnable> waiters = new ArrayList<>();
     private long bytes;
 
-    /** What waits for the commit that is under way; null if there is none. */
+    /** The tasks that wait for the commit in flight; null if no commit is in flight. */
     private @Nullable List<Runnable> committing;
 
     private LogPosition roundBegin;
@@ -105,7 +107,7 @@ final class SessionWriter {
                 .orElse(read);
     }
 
-    /** The claim or its session is to be written with the next commit. */
+    /** Includes the claim and its session in the next commit. */
     void changed(OwnClaim own) {
         if (!own.state().isFinal()) {
             dirty.add(own);
@@ -113,7 +115,7 @@ final class SessionWriter {
         }
     }
 
-    /** See {@link Outbox.Storage}. */
+    /** Runs the task when Kafka has the session as it is now, or without a write if the claim was given up. */
     void whenStored(OwnClaim own, Runnable task) {
         if (own.state().isFinal()) {
             loop.execute(task);
@@ -153,7 +155,7 @@ final class SessionWriter {
         schedule();
     }
 
-    /** Writes nothing more under the claim. */
+    /** Cancels the claim's pending write. The tasks that waited for the write run after the next commit. */
     void forget(OwnClaim own) {
         dirty.remove(own);
         own.written.moveWaitersTo(waiters);
@@ -167,9 +169,9 @@ final class SessionWriter {
     }
 
     /**
-     * Writes all that is left, and a last checkpoint; deletes the checkpoint instead if the edge is vacant.
+     * Writes the remaining changes and a last checkpoint. Deletes the checkpoint if no session depends on the edge.
      *
-     * @return completes when Kafka has that
+     * @return completes when Kafka has the last commit
      */
     CompletableFuture<Void> stop() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -185,17 +187,17 @@ final class SessionWriter {
         return stopped;
     }
 
-    /** Writes nothing more: another process has the edge's id. */
+    /** Stops writing, because the edge has stopped or another process has taken its id. */
     void abandon() {
         closed = true;
     }
 
-    /** Before this offset the edge needs its deliveries only for what lagging cursors say. */
+    /** Returns the lowest offset of the deliveries that the edge needs, not counting lagging cursors. */
     long lowestNeeded() {
         return Math.min(Math.min(acknowledged.offset(), read.offset()), deliveries.lowestNeeded());
     }
 
-    /** The edge's checkpoint was read, or found deleted. */
+    /** Completes the commit in flight if this is its checkpoint. Null stands for a tombstone. */
     void confirmed(@Nullable EdgeCheckpoint checkpoint) {
         boolean isOwn =
                 checkpoint == null ? closed : checkpoint.getRun().equals(run) && checkpoint.getCommit() == commit;
@@ -210,7 +212,7 @@ final class SessionWriter {
         }
     }
 
-    /** After the tasks that wait now, so that one commit serves them all. */
+    /** Schedules a commit behind the tasks that are queued on the edge loop, so that they all share it. */
     void schedule() {
         if (!scheduled && committing == null) {
             scheduled = true;
@@ -297,7 +299,7 @@ final class SessionWriter {
                                     && outbox.hasChanged()
                                     && roundBegin.offset() <= written.offset);
             long behind = consumed - written.offset;
-            // the consumer goes back if its Kafka topic was recreated
+            // The consumer's offset decreases if its Kafka topic was recreated.
             if (outdated || behind < 0) {
                 dirty.add(own);
             } else if (written.cursor == Cursor.LAGGING_QUEUE

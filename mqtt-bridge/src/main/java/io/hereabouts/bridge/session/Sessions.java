@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the sessions of an edge: restores them at its start, follows their connections, and drains them when it stops.
- * The methods are thread-safe and move onto the edge's thread themselves, unless they say otherwise.
+ * The entry point to the sessions of an edge. Restores the sessions when the edge starts, follows their connections,
+ * and drains them when the edge stops. Methods are thread-safe unless they say otherwise.
  */
 public final class Sessions {
 
@@ -36,7 +36,9 @@ public final class Sessions {
     private volatile boolean draining;
 
     /**
-     * Returns when the sessions of an earlier run are restored.
+     * Blocks until the sessions of an earlier run are restored.
+     *
+     * @param listeners are notified in this order
      */
     public Sessions(
             EdgeRuntime runtime,
@@ -88,7 +90,7 @@ public final class Sessions {
         return runtime.loop().submit(() -> sessions.belongsToAnother(client, user));
     }
 
-    /** A connection has been authenticated; it is accepted or refused later. */
+    /** Gives an authenticated connection its session. The connection is accepted or refused later. */
     public void connect(ClientConnection connection) {
         runtime.loop().execute(() -> sessions.connect(connection));
     }
@@ -98,51 +100,52 @@ public final class Sessions {
     }
 
     /**
-     * Disconnects a client with 0x98, if it is connected; its will is due. Completes with whether its session is here.
+     * Disconnects a client with 0x98 if it is connected, which triggers its will.
      *
-     * @param endsSession whether its subscriptions and queued messages are discarded
+     * @param endsSession whether the client's subscriptions and queued messages are discarded
+     * @return completes with whether the client's session was at this edge
      */
     public CompletableFuture<Boolean> disconnect(String client, boolean endsSession) {
         String reason = endsSession ? "an operator has ended the session" : "disconnected by an operator";
         return runtime.loop().submit(() -> sessions.disconnect(client, endsSession, reason));
     }
 
-    /** Ends a session that the security file no longer allows; false if it is not here. For the edge's thread. */
+    /** Ends a session that the security file forbids, and returns whether it was here. Edge loop only. */
     boolean revoke(String client, String reason) {
         return sessions.disconnect(client, true, reason);
     }
 
-    /** The client has answered packets of its outbox. */
+    /** Passes a client's PUBACK, PUBREC and PUBCOMP packets to its outbox. */
     public void acknowledged(ClientConnection connection, List<Acknowledgement> acknowledgements) {
         runtime.loop().execute(() -> sessions.acknowledged(connection, acknowledgements));
     }
 
     /**
-     * A connection has ended, accepted or not.
+     * Reports the end of a connection, before or after its CONNACK.
      *
-     * @param normal whether by a DISCONNECT with reason 0x00
-     * @param expirySeconds how long its session lasts from now on
+     * @param normal whether the client sent a DISCONNECT with reason 0x00
+     * @param expirySeconds how long the session lasts from now on
      */
     public void closed(ClientConnection connection, boolean normal, long expirySeconds) {
         runtime.loop().execute(() -> sessions.closed(connection, normal, expirySeconds));
     }
 
-    /** For the edge's thread. */
+    /** The result may be used only on the edge loop. */
     public SubscriptionService.Storage storage() {
         return sessions;
     }
 
-    /** For the edge's thread. */
+    /** The result may be used only on the edge loop. */
     public SessionTransfer transfer() {
         return sessions.transfer;
     }
 
-    /** Adds a record of no session to the next commit; null deletes the key. For the edge's thread. */
+    /** Adds a record that belongs to no session to the next commit. Null deletes the key. Edge loop only. */
     public void store(SessionKey key, byte @Nullable [] value) {
         sessions.writer.put(key, value);
     }
 
-    /** Interests may have become active. For the edge's thread. */
+    /** Wakes the connections and queues that wait for interests to become active. Edge loop only. */
     public void interestsChanged() {
         sessions.interestsChanged();
     }
@@ -153,7 +156,7 @@ public final class Sessions {
         var unused = await(sessions::isDrained);
     }
 
-    /** When the broker and the readers of deliveries have stopped. */
+    /** Stores all sessions a last time. Runs after the listeners and the readers of deliveries have stopped. */
     @SuppressWarnings("FutureReturnValueIgnored") // both futures are awaited
     private void stop() {
         runtime.loop().execute(sessions::closeAll);

@@ -16,13 +16,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be published when a connection is lost.
+ * The will message of one connection.
  *
- * @param key in {@code publications}: the entity, or {@link Keys#ofPublisher}
- * @param publication what a PUBLISH of the client would be; it keeps its publication id
- * @param delaySeconds how long to wait for the client to resume its session
- * @param bytes about how much memory it takes
- * @param admission how its client was authenticated; null without a security file
+ * @param key the key in {@code publications}: the entity id, or {@link Keys#ofPublisher}
+ * @param publication the message, which has the same publication id whichever edge publishes it
+ * @param delaySeconds the Will Delay Interval
+ * @param bytes the approximate memory that the will takes
+ * @param admission how the client was authenticated; null without a security file
  */
 public record ClientWill(
         String key, Publication publication, long delaySeconds, long bytes, @Nullable StoredAdmission admission) {
@@ -41,7 +41,7 @@ public record ClientWill(
         return new ClientWill(key, publication, delaySeconds, bytes, ofClient);
     }
 
-    /** The wills that are stored under a claim; those that cannot be read are left out. */
+    /** Returns the wills that are stored under a claim. Skips wills that cannot be decoded. */
     public static List<ClientWill> decode(StoredClaim session) {
         return session.parts(SessionKey.WILL_PREFIX, Will.class).stream()
                 .flatMap(will -> decode(will).stream())
@@ -62,7 +62,7 @@ public record ClientWill(
         }
     }
 
-    /** The same at the client's last location, unless that is null or it has one of its own. */
+    /** Returns this will at the client's last location, unless that is null or the will has its own location. */
     public ClientWill at(@Nullable ReportedLocation last) {
         return last == null || publication.getLocation() != null
                 ? this
@@ -76,7 +76,7 @@ public record ClientWill(
                         admission);
     }
 
-    /** Its {@linkplain SessionKey#part part} of the session. */
+    /** Returns the name of the {@linkplain SessionKey#part part} under which the will is stored. */
     public String part() {
         return SessionKey.WILL_PREFIX + publication.getPublicationId();
     }

@@ -16,7 +16,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes wills: at QoS 0 once, otherwise until Kafka has them. Owned by the edge's thread. */
+/** Publishes wills. A will of QoS 1 or 2 is retried until Kafka has it. Confined to the edge loop. */
 public final class WillWriter implements Wills.Publisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(WillWriter.class);
@@ -61,12 +61,12 @@ public final class WillWriter implements Wills.Publisher {
     }
 
     /**
-     * At QoS 1 it first goes the way of the client's other publications, so that it stays behind them; if that does not
-     * bring it to Kafka in time, it is sent until Kafka acknowledges it.
+     * A will of QoS 1 first uses the producer of the client's other publications, so that it cannot overtake them. If
+     * that write fails, the will goes to the producer for QoS 2, which never times out.
      */
     private void write(ClientWill will, CompletableFuture<Void> done) {
         if (runtime.isFenced()) {
-            // another process has the will now
+            // The process that has taken this edge's id publishes the will.
             return;
         }
         Publication publication = publishing.retainedIfItFits(
@@ -100,7 +100,7 @@ public final class WillWriter implements Wills.Publisher {
                 runtime.loop()));
     }
 
-    /** Whether Kafka will never take it. A full buffer or a closed producer does not mean that. */
+    /** Whether Kafka has rejected the record permanently, in contrast to a full buffer or a closed producer. */
     private static boolean isFinal(Throwable failure) {
         Throwable cause = failure.getCause();
         Throwable why = failure instanceof CompletionException && cause != null ? cause : failure;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Ends the sessions of an edge that is being removed and that no other edge has adopted: publishes their wills, then
  * deletes their records. If the process is killed in between, the wills are published once more, under the same
- * {@code publication-id}. For one thread.
+ * {@code publication-id}. Not thread-safe.
  */
 public final class OrphanedSessionCleanup {
 
@@ -38,7 +38,7 @@ public final class OrphanedSessionCleanup {
     private final KafkaProducer<byte[], byte[]> producer;
     private final InstantSource clock;
 
-    /** @param topics at the generation that publications go to */
+    /** @param topics the catalogue of the generation to which publications are currently written */
     public OrphanedSessionCleanup(TopicCatalogue topics, KafkaProducer<byte[], byte[]> producer, InstantSource clock) {
 
         this.topics = topics;
@@ -145,7 +145,7 @@ public final class OrphanedSessionCleanup {
                 new SourcePosition(topics.generation().number(), offset).headers());
     }
 
-    /** Returns when Kafka has all of them. */
+    /** Writes the records, and blocks until Kafka has acknowledged all of them. */
     private List<RecordMetadata> write(List<ProducerRecord<byte[], byte[]>> records) throws InterruptedException {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         for (ProducerRecord<byte[], byte[]> record : records) {

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds what the Kafka topic {@code sessions} says, read record by record: the claims of client ids, the sessions
- * stored under them, and the checkpoints of edges. The topic has one partition, so all readers see claims in one order
- * and agree on the owner of each session (docs/design/sessions.md). For one thread.
+ * The contents of the Kafka topic {@code sessions}: the claims of client ids, the sessions stored under the claims, and
+ * the checkpoints of edges. The topic has one partition, so all readers see the claims in the same order and agree on
+ * the owner of each session (docs/design/sessions.md). Not thread-safe, unless a method says otherwise.
  */
 public final class SessionRegistry {
 
@@ -62,7 +62,7 @@ public final class SessionRegistry {
         return registry;
     }
 
-    /** Applies the next record, and returns its key; empty for an upload, and if it cannot be read, which is logged. */
+    /** Applies the next record and returns its key. Returns empty for upload watermarks and invalid records. */
     public Optional<SessionKey> apply(ConsumerRecord<byte[], byte[]> record) {
         try {
             SessionKey key = SessionKey.parse(record.key());
@@ -110,13 +110,13 @@ public final class SessionRegistry {
         }
     }
 
-    /** The watermark under a {@linkplain SessionKey#upload key}; 0 if there is none. For any thread. */
+    /** The watermark under a {@linkplain SessionKey#upload key}; 0 if there is none. Thread-safe. */
     public long uploaded(SessionKey key) {
         Upload upload = uploads.get(key);
         return upload == null ? 0 : upload.sequence;
     }
 
-    /** When each watermark was last written, in milliseconds since 1970. For any thread. */
+    /** When each watermark was last written, in milliseconds since 1970. Thread-safe. */
     public Stream<Map.Entry<SessionKey, Long>> uploadTimes() {
         return uploads.entrySet().stream().map(each -> Map.entry(each.getKey(), each.getValue().appendedAt));
     }
@@ -126,19 +126,19 @@ public final class SessionRegistry {
         return Collections.unmodifiableSet(byClient.keySet());
     }
 
-    /** All that is stored for a client, oldest first, including void claims and orphans. */
+    /** Returns all stored claims of a client, oldest first, including void claims and orphans. */
     public List<StoredClaim> records(String client) {
         return byClient.getOrDefault(client, List.of());
     }
 
-    /** One of the client's {@link #records}. */
+    /** Returns the claim with this id among the client's {@link #records}. */
     public Optional<StoredClaim> find(String client, String id) {
         return records(client).stream().filter(claim -> claim.id().equals(id)).findFirst();
     }
 
     /**
-     * The valid claims of a client, oldest first. A claim is void if the one before it is of another user, or if it
-     * adopts a session that has been claimed meanwhile.
+     * Returns the valid claims of a client, oldest first. A claim is void if the preceding valid claim belongs to
+     * another user, or if it adopts a session that has been claimed meanwhile.
      */
     public List<StoredClaim> claims(String client) {
         List<StoredClaim> valid = new ArrayList<>(2);

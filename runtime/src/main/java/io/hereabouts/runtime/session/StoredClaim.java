@@ -33,7 +33,7 @@ public final class StoredClaim {
         this.id = id;
     }
 
-    /** A value that cannot be read changes nothing. */
+    /** Sets a part, or deletes it if the value is null. An undecodable value leaves the claim unchanged. */
     void apply(String part, byte @Nullable [] value) throws UndecodableException {
         if (part.equals(SessionKey.CLAIM)) {
             claim = value == null ? null : Framing.decode(value, SessionClaim.class);
@@ -52,7 +52,7 @@ public final class StoredClaim {
         }
     }
 
-    /** Whether the claim itself is deleted: what is left under it was written by a zombie. */
+    /** Whether the claim record has been deleted. The remaining parts were then written by a zombie. */
     public boolean isOrphan() {
         return claim == null;
     }
@@ -69,12 +69,12 @@ public final class StoredClaim {
         return id;
     }
 
-    /** Not for an orphan. */
+    /** Returns the claim record. Must not be called on an {@linkplain #isOrphan orphan}. */
     public SessionClaim claim() {
         return Objects.requireNonNull(claim);
     }
 
-    /** The edge that made the claim; not for an orphan. */
+    /** Returns the id of the edge that made the claim. Must not be called on an orphan. */
     public String edge() {
         return claim().getEdge();
     }
@@ -84,7 +84,7 @@ public final class StoredClaim {
         return parts.containsKey(SessionKey.CURSOR);
     }
 
-    /** Only if it {@link #hasCursor}; decoded at each call. */
+    /** Decodes the cursor. Must be called only if {@link #hasCursor} is true. */
     public SessionCursor cursor() {
         return decode(parts.get(SessionKey.CURSOR), SessionCursor.class).orElseThrow();
     }
@@ -99,12 +99,12 @@ public final class StoredClaim {
         return needs;
     }
 
-    /** The value of a part; null if there is none. Not to be changed. */
+    /** Returns the value of a part, or null if there is none. The caller must not modify the array. */
     public byte @Nullable [] part(String name) {
         return parts.get(name);
     }
 
-    /** The values of consecutively numbered parts, by their numbers; those that are missing are left out. */
+    /** Returns the values of consecutively numbered parts by number. Skips missing parts. */
     public Map<Long, byte[]> pages(String prefix, long first, int count) {
         Map<Long, byte[]> pages = new LinkedHashMap<>();
         for (long number = first; number < first + count; number++) {
@@ -113,7 +113,7 @@ public final class StoredClaim {
         return pages;
     }
 
-    /** The parts whose names begin with the prefix; those that cannot be read are left out. */
+    /** Decodes the parts whose names begin with the prefix. Skips parts that cannot be decoded. */
     public <T extends SpecificRecord> List<T> parts(String prefix, Class<T> type) {
         return parts.entrySet().stream()
                 .filter(part -> part.getKey().startsWith(prefix))
@@ -121,7 +121,7 @@ public final class StoredClaim {
                 .toList();
     }
 
-    /** All its keys, in the order in which they are to be deleted: the cursor first and the claim last. */
+    /** Returns the keys of all records in the order for deleting them: the cursor first and the claim last. */
     public List<SessionKey> keys() {
         List<SessionKey> keys = new ArrayList<>();
         for (String part : parts.keySet()) {
