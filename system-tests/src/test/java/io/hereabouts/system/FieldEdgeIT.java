@@ -554,13 +554,16 @@ class FieldEdgeIT {
         } else {
             acknowledged.addAll(numbered("", 10));
             publish(stack.client(bus.port(), "sensor"), topic, acknowledged);
-            Command.run(List.of("dd", "if=/dev/zero", "bs=4k", "of=" + data.resolve("other")));
             MqttTestClient late =
                     stack.add(MqttTestClient.create(bus.port(), "late")).startSession(HOUR);
-            numbered("x".repeat(5_000), 3).forEach(each -> late.subscribe(each, QOS_1));
-            assertThat(late.publishAsync(topic, 1, "refused").join().code()).isEqualTo(0x97);
+MqttTestClient refused = stack.client(bus.port(), "refused");
+            Command.run(List.of("dd", "if=/dev/zero", "bs=4k", "of=" + data.resolve("other")));
+var subacks = numbered("x".repeat(5_000), 3).stream().map(each -> late.subscribeAsync(each, 1)).toList();
+awaitStatus(bus, status -> !status.journal().full().isEmpty());
+assertThat(refused.publishAsync(topic, 1, "refused").join().code()).isEqualTo(0x97);
             assertThat(bus.dead()).isEmpty();
             Files.delete(data.resolve("other"));
+subacks.forEach(suback -> assertThat(suback).succeedsWithin(TIMEOUT).isEqualTo(Ack.granted(1)));
         }
 
         drain(bus, topic, acknowledged);

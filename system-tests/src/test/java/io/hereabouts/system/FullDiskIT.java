@@ -74,6 +74,7 @@ class FullDiskIT {
         MqttTestClient exact =
                 started.add(MqttTestClient.builder(port, "exact").reconnecting().build());
         exact.resumeSession(600);
+        MqttTestClient next = started.add(MqttTestClient.connected(port, "next"));
 
         List<Ack> failed = fill(subscriber, started.add(MqttTestClient.connected(port, "filler")));
 
@@ -86,7 +87,6 @@ class FullDiskIT {
         await().atMost(SOON).untilAsserted(() -> assertThat(NotReady.reasons(health))
                 .anyMatch(reason -> reason.startsWith("edge: Kafka does not answer")));
         CompletableFuture<Ack> once = subscriber.publish(exact, "exact", 2, 100);
-        MqttTestClient next = started.add(MqttTestClient.connected(port, "next"));
         assertThat(subscriber.publish(next, "next").join().code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(next.isConnected()).as("refused by a PUBACK").isTrue();
         assertThat(once).as("no PUBREC").isNotDone();
