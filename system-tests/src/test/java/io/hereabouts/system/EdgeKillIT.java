@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
@@ -185,7 +186,7 @@ class EdgeKillIT {
         List<Integer> origins = List.of(inProcess("alive").port(), target, victim.port("mqtt"));
         int devices = 20 * origins.size();
         MqttTestClient monitor = started.add(MqttTestClient.connected(target, "monitor"));
-        monitor.subscribe("presence/#", MqttQos.AT_MOST_ONCE);
+        monitor.blocking().subscribeWith().topicFilter("presence/#").qos(MqttQos.AT_MOST_ONCE).retainHandling(Mqtt5RetainHandling.DO_NOT_SEND).send();
         IntStream.range(0, devices)
                 .mapToObj(i -> connectDevice(origins.get(i / 20), i, true))
                 .toList()
