@@ -186,7 +186,12 @@ class EdgeKillIT {
         List<Integer> origins = List.of(inProcess("alive").port(), target, victim.port("mqtt"));
         int devices = 20 * origins.size();
         MqttTestClient monitor = started.add(MqttTestClient.connected(target, "monitor"));
-        monitor.blocking().subscribeWith().topicFilter("presence/#").qos(MqttQos.AT_MOST_ONCE).retainHandling(Mqtt5RetainHandling.DO_NOT_SEND).send();
+        monitor.blocking()
+                .subscribeWith()
+                .topicFilter("presence/#")
+                .qos(MqttQos.AT_MOST_ONCE)
+                .retainHandling(Mqtt5RetainHandling.DO_NOT_SEND)
+                .send();
         IntStream.range(0, devices)
                 .mapToObj(i -> connectDevice(origins.get(i / 20), i, true))
                 .toList()
@@ -218,7 +223,7 @@ class EdgeKillIT {
         String topic = "presence/" + number;
         String[] entity = number % 2 == 0 ? new String[0] : new String[] {"entity", neighbor()};
         boolean cleanStart = number % 4 < 2;
-        Mqtt5Publish offline = MqttPackets.message(topic, MqttQos.values()[number % 3], "offline", entity);
+        Mqtt5Publish offline = MqttPackets.message(topic, List.of(MqttQos.values()).get(number % 3), "offline", entity);
         Mqtt5Publish online = MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, "online", entity);
         var device =
                 started.add(MqttTestClient.create(port, "device " + number)).async();

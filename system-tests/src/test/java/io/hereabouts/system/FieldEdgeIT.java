@@ -556,14 +556,16 @@ class FieldEdgeIT {
             publish(stack.client(bus.port(), "sensor"), topic, acknowledged);
             MqttTestClient late =
                     stack.add(MqttTestClient.create(bus.port(), "late")).startSession(HOUR);
-MqttTestClient refused = stack.client(bus.port(), "refused");
+            MqttTestClient refused = stack.client(bus.port(), "refused");
             Command.run(List.of("dd", "if=/dev/zero", "bs=4k", "of=" + data.resolve("other")));
-var subacks = numbered("x".repeat(5_000), 3).stream().map(each -> late.subscribeAsync(each, 1)).toList();
-awaitStatus(bus, status -> !status.journal().full().isEmpty());
-assertThat(refused.publishAsync(topic, 1, "refused").join().code()).isEqualTo(0x97);
+            var subacks = numbered("x".repeat(5_000), 3).stream()
+                    .map(each -> late.subscribeAsync(each, 1))
+                    .toList();
+            awaitStatus(bus, status -> !status.journal().full().isEmpty());
+            assertThat(refused.publishAsync(topic, 1, "refused").join().code()).isEqualTo(0x97);
             assertThat(bus.dead()).isEmpty();
             Files.delete(data.resolve("other"));
-subacks.forEach(suback -> assertThat(suback).succeedsWithin(TIMEOUT).isEqualTo(Ack.granted(1)));
+            subacks.forEach(suback -> assertThat(suback).succeedsWithin(TIMEOUT).isEqualTo(Ack.granted(1)));
         }
 
         drain(bus, topic, acknowledged);
