@@ -223,7 +223,8 @@ class EdgeKillIT {
         String topic = "presence/" + number;
         String[] entity = number % 2 == 0 ? new String[0] : new String[] {"entity", neighbor()};
         boolean cleanStart = number % 4 < 2;
-        Mqtt5Publish offline = MqttPackets.message(topic, List.of(MqttQos.values()).get(number % 3), "offline", entity);
+        Mqtt5Publish offline =
+                MqttPackets.message(topic, List.of(MqttQos.values()).get(number % 3), "offline", entity);
         Mqtt5Publish online = MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, "online", entity);
         var device =
                 started.add(MqttTestClient.create(port, "device " + number)).async();
