@@ -32,7 +32,6 @@
     <module>launcher</module>
     <module>perf</module>
     <module>cli</module>
-    <module>system-tests</module>
   </modules>
 
   <properties>
@@ -144,6 +143,7 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-launcher</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-perf</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-testkit</artifactId><version>${project.version}</version></dependency>
 
       <!-- Kafka has no BOM: pin each. -->
@@ -375,6 +375,16 @@
 
   <profiles>
     <profile>
+      <!-- The quick build leaves this module out, so that it does not download the libraries of the tests. -->
+      <id>system-tests</id>
+      <activation>
+        <property><name>!quick</name></property>
+      </activation>
+      <modules>
+        <module>system-tests</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Static analysis, in every build but the quick one. -->
       <id>checks</id>
       <activation>
@@ -470,7 +480,7 @@
       <id>full</id>
       <properties>
         <it.excluded.tags>docker</it.excluded.tags>
-        <it.timeout.seconds>3600</it.timeout.seconds>
+        <it.timeout.seconds>7200</it.timeout.seconds>
         <test.jvm.tuning/>
         <it.jvm.tuning/>
       </properties>

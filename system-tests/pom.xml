@@ -12,13 +12,31 @@
   <description>End-to-end tests of the whole system</description>
 
   <properties>
+    <!-- This module is built last and alone, so it needs several forks to keep two cores busy. -->
+    <test.forks>2</test.forks>
     <it.forks>3</it.forks>
   </properties>
 
   <dependencies>
+    <!-- JaCoCo's aggregate report covers only the modules that are named here in compile scope. -->
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cli</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-perf</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-launcher</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-console</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-field</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-overlay</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connect</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-replay</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-resolver</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-mqtt-bridge</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-schemas</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-model</artifactId></dependency>
+
     <dependency>
-      <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-launcher</artifactId>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -119,6 +137,44 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Writes the coverage of all modules by all tests to target/site/jacoco-aggregate. -->
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>aggregate</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Tells ReleaseIT which archive the module cli has built. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <hereabouts.release>${project.version}</hereabouts.release>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Long loads pay for the optimizing compiler; without it the edges in a test's process are slower than any that is
            deployed. -->

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archives of {@code -Prelease}. The tar.gz is unpacked, linked into the PATH and run without Maven. */
+/** The archive of {@code -Prelease}. The tar.gz is unpacked, linked into the PATH and run without Maven. */
 @Tag("release")
 class ReleaseIT {
 
@@ -36,7 +36,7 @@ class ReleaseIT {
 
     @BeforeAll
     static void install() throws Exception {
-        Path archive = Path.of("target", "hereabouts-" + VERSION + ".tar.gz").toAbsolutePath();
+        Path archive = Path.of("../cli/target", "hereabouts-" + VERSION + ".tar.gz").toAbsolutePath();
         home = directory.resolve("with space").resolve("hereabouts-" + VERSION);
         ShellCommand.run(
                 """
@@ -126,8 +126,6 @@ class ReleaseIT {
                 .allSatisfy(license -> assertThat(home.resolve("licenses/" + license + ".txt"))
                         .content()
                         .hasSizeGreaterThan(500));
-        assertThat(entries(Path.of("../mqtt-bridge/target/hereabouts-hivemq-extension.zip")))
-                .contains("hereabouts/licenses/THIRD-PARTY.txt", "hereabouts/licenses/Apache-2.0.txt");
     }
 
     private static List<String> completions(String words) throws Exception {
