@@ -111,21 +111,22 @@ services:
 
   # as many as you like, up to 16: --scale edge=3
   edge:
-    image: hereabouts-edge
-    pull_policy: never
-    build:
-      context: .
-      dockerfile: docker/Dockerfile
-      target: edge
+    <<: *hereabouts
+    entrypoint: ["/opt/hereabouts/with-edge-id", "/opt/hereabouts/bin/hereabouts"]
+    command: edge
     environment:
       <<: *settings
-      HEREABOUTS_BRIDGE_TOPICS: "#"
+      HEREABOUTS_MQTT_HOST: 0.0.0.0
+      HEREABOUTS_MQTT_LISTENERS: tcp,websocket
       HEREABOUTS_MQTT_PROXY_PROTOCOL: "true"
-      JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:-}
+      HEREABOUTS_JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:--Xmx2g}
     stop_grace_period: 30s
+    # Only this user can read the edge ids in a volume that version 1.0.0 has created.
+    user: "10000:0"
+    working_dir: /var/lib/hereabouts-edges
     volumes:
-      # each container takes a directory of its own in it, with its edge id: docker/edge/run
-      - edge-data:/opt/hivemq/data
+      # The volume holds only the edge ids; see docker/with-edge-id.
+      - edge-data:/var/lib/hereabouts-edges
     depends_on:
       topics:
         condition: service_completed_successfully
