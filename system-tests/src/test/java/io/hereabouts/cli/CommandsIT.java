@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.model.interest.EdgeId;
@@ -15,6 +16,7 @@ import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.EdgeKeystore;
@@ -447,6 +449,17 @@ class CommandsIT {
         assertThat(kafka("explain", "--client", "c", "--entity", "d9").out()).startsWith("the world has no entity d9");
         assertThat(kafka("explain", "--client", "c", "--entity", "d1").out())
                 .startsWith("client c has no subscription");
+    }
+
+    @Test
+    @Order(60)
+    void shouldExplainAMessageWithoutEntity() {
+        try (MqttTestClient lamp = MqttTestClient.connected(stack.mqttPort(), "lamp")) {
+            lamp.subscribe("a/lamp", MqttQos.AT_LEAST_ONCE);
+
+            assertThat(kafka("explain", "--client", "lamp", "--topic", "a/lamp").out())
+                    .contains("topic filter a/lamp matches a/lamp", "its edge has asked for it");
+        }
     }
 
     @Test

@@ -227,7 +227,7 @@ class DoctorIT {
                             .out())
                     .contains(
                             "(owntracks/{user}/{device})", "no entity phone/ann", "POINT (1 2) is inside its geofence");
-            assertThat(explain("--client", "home", "--topic", "cmnd/a").err()).contains("neither entity nor location");
+            assertThat(explain("--client", "home", "--topic", "cmnd/a").out()).contains("does not match cmnd/a");
         }
     }
 

@@ -44,8 +44,6 @@ import picocli.CommandLine.Option;
         })
 public final class ExplainCommand implements Callable<Integer> {
 
-    private static final String NOT_ROUTED =
-            "expected --entity, --location or --geofence: other messages do not pass a router";
 
     @Mixin
     private EdgeOptions options;
@@ -90,15 +88,6 @@ public final class ExplainCommand implements Callable<Integer> {
         EntityId about = given != null
                 ? given
                 : rule.map(RuleReport::entity).map(EntityId::of).orElse(null);
-        if (about == null
-                && location == null
-                && geofence == null
-                && rule.map(RuleReport::location).isEmpty()) {
-            throw new InputException(NOT_ROUTED + "; "
-                    + (edge.report().isEmpty()
-                            ? edge.text()
-                            : "devices.file gives this one neither entity nor location, see 'hereabouts devices try'"));
-        }
         List<Path> paths;
         try {
             Explanation.Stack stack = new Explanation.Stack(
@@ -130,7 +119,7 @@ public final class ExplainCommand implements Callable<Integer> {
                     GeofenceCodec.write(InputException.checked("--geofence: ", () -> GeofenceCodec.readSent(fence))));
         }
         if (entity == null && at == null && fence == null && topic == null) {
-            throw new InputException(NOT_ROUTED);
+            throw new InputException("expected --topic, --entity, --location or --geofence to describe the publication");
         }
         Optional.ofNullable(entity).ifPresent(value -> probe.put("entity", value));
         Optional.ofNullable(topic).ifPresent(value -> probe.put("topic", value));
@@ -195,7 +184,7 @@ public final class ExplainCommand implements Callable<Integer> {
                     "the world has no entity " + about + ", so it is in no neighborhood; see 'hereabouts world list'");
         }
         if (explained.subscriptions().isEmpty()) {
-            lines.add("client " + client + " has no subscription that publications with an entity may reach:"
+            lines.add("client " + client + " has no subscription that publications may reach:"
                     + " it is not connected, its session has ended, or its SUBSCRIBE was refused");
         }
         for (Path path : explained.subscriptions()) {
