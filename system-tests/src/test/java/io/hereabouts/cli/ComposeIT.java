@@ -70,7 +70,8 @@ class ComposeIT {
     void up(@TempDir Path temporary) throws Exception {
         directory = temporary.toRealPath();
         volume = directory.resolve("volume");
-        idFile = Files.writeString(Files.createDirectories(volume.resolve("1/hereabouts")).resolve("edge-id"), OLD_EDGE_ID);
+        idFile = Files.writeString(
+                Files.createDirectories(volume.resolve("1/hereabouts")).resolve("edge-id"), OLD_EDGE_ID);
         // Jackson's YAML reader does not resolve anchors.
         Object compose = new Yaml().load(Files.readString(ROOT.resolve("docker-compose.yml")));
         services = new ObjectMapper().valueToTree(compose).path("services");
@@ -86,7 +87,8 @@ class ComposeIT {
 
         int tcp = Ports.free();
         int websocket = Ports.free();
-        ChildProcess edge = started.add(edge("first", Map.of("mqtt.port", tcp, "mqtt.websocket.port", websocket, "http.port", httpPort)));
+        ChildProcess edge = started.add(
+                edge("first", Map.of("mqtt.port", tcp, "mqtt.websocket.port", websocket, "http.port", httpPort)));
         cli("world", "generate");
         for (String service : List.of("resolver", "router")) {
             started.add(Component.start(
@@ -108,16 +110,22 @@ class ComposeIT {
     void shouldServeTcpAndWebSocketAndStoreOnlyTheEdgeId() throws IOException {
         try (MqttTestClient device = MqttTestClient.connected(mqttPort, "device");
                 MqttTestClient browser = MqttTestClient.builder(websocketPort, "browser")
-                        .configure(client -> client.webSocketConfig().serverPath("mqtt").applyWebSocketConfig())
+                        .configure(client ->
+                                client.webSocketConfig().serverPath("mqtt").applyWebSocketConfig())
                         .build()
                         .startSession(60)) {
             browser.subscribe("lamp", MqttQos.AT_LEAST_ONCE);
-            device.blocking().publish(MqttPackets.message("lamp", MqttQos.AT_LEAST_ONCE, "on").extend().retain(true).build());
+            device.blocking()
+                    .publish(MqttPackets.message("lamp", MqttQos.AT_LEAST_ONCE, "on")
+                            .extend()
+                            .retain(true)
+                            .build());
 
             await().atMost(TIMEOUT).until(() -> browser.payloads().contains("on"));
         }
         try (Stream<Path> files = Files.walk(volume)) {
-            assertThat(files.filter(Files::isRegularFile).filter(file -> !file.toString().endsWith(".lock")))
+            assertThat(files.filter(Files::isRegularFile)
+                            .filter(file -> !file.toString().endsWith(".lock")))
                     .containsExactly(idFile);
         }
     }
@@ -137,7 +145,8 @@ class ComposeIT {
         String output = ShellCommand.run(
                 second + "bash -c '" + print + "; " + third + print + "; true'; " + third + print, volume, Map.of());
 
-        assertThat(output.lines()).containsExactly(volume + "/2/hereabouts", volume + "/3/hereabouts", volume + "/3/hereabouts");
+        assertThat(output.lines())
+                .containsExactly(volume + "/2/hereabouts", volume + "/3/hereabouts", volume + "/3/hereabouts");
     }
 
     @Test
@@ -145,7 +154,8 @@ class ComposeIT {
         await().atMost(TIMEOUT).until(() -> new Http(httpPort).status("/health/ready") == 200);
 
         assertThat(cli("doctor", "-p", String.valueOf(mqttPort))).containsPattern("ok +round trip");
-        assertThat(new Http(httpPort).get("/metrics").body()).containsPattern("hereabouts_edge_delivered_total\\{.*} [1-9]");
+        assertThat(new Http(httpPort).get("/metrics").body())
+                .containsPattern("hereabouts_edge_delivered_total\\{.*} [1-9]");
     }
 
     @Test
@@ -156,7 +166,14 @@ class ComposeIT {
                 .resolve(new DescriptorParser(DescriptorLimits.DEFAULT).parse(descriptor))
                 .first();
 
-        Command.Result example = Command.run(List.of("timeout", "60", "sh", ROOT + "/docs/clients/mosquitto.sh", String.valueOf(mqttPort), file.toString(), member));
+        Command.Result example = Command.run(List.of(
+                "timeout",
+                "60",
+                "sh",
+                ROOT + "/docs/clients/mosquitto.sh",
+                String.valueOf(mqttPort),
+                file.toString(),
+                member));
 
         assertThat(example.requireSuccess()).contains("got traffic/now", "entity:" + member);
     }
@@ -165,10 +182,21 @@ class ComposeIT {
     @Tag("slow")
     void shouldKeepMqttClosedAndStopOnSigtermWhileWaitingForKafka() throws Exception {
         int port = Ports.free();
-        try (ChildProcess edge = edge("waiting", Map.of("kafka.bootstrap-servers", "127.0.0.1:1", "kafka.start-timeout", "10m", "mqtt.port", port, "mqtt.websocket.port", 0))) {
+        try (ChildProcess edge = edge(
+                "waiting",
+                Map.of(
+                        "kafka.bootstrap-servers",
+                        "127.0.0.1:1",
+                        "kafka.start-timeout",
+                        "10m",
+                        "mqtt.port",
+                        port,
+                        "mqtt.websocket.port",
+                        0))) {
             awaitOutput(edge, "Kafka at 127.0.0.1:1 does not answer");
 
-            assertThatThrownBy(() -> MqttTestClient.connected(port, "early")).hasMessageContaining("Connection refused");
+            assertThatThrownBy(() -> MqttTestClient.connected(port, "early"))
+                    .hasMessageContaining("Connection refused");
             assertThat(edge.terminate(Duration.ofSeconds(30))).isEqualTo(ChildProcess.SIGTERM_EXIT_CODE);
         }
     }
@@ -187,7 +215,8 @@ class ComposeIT {
 
     /** Returns the edge's environment and wrapper script as a command prefix. Each container has its own /tmp. */
     private List<String> entrypoint(String container) throws IOException {
-        List<String> words = new ArrayList<>(List.of("env", "TMPDIR=" + Files.createDirectories(directory.resolve(container))));
+        List<String> words =
+                new ArrayList<>(List.of("env", "TMPDIR=" + Files.createDirectories(directory.resolve(container))));
         environment("edge").forEach((name, value) -> words.add(name + "=" + value));
         words.add(services.at("/edge/entrypoint/0").asText().replace("/opt/hereabouts", ROOT + "/docker"));
         return words;
@@ -203,8 +232,11 @@ class ComposeIT {
 
     /** Returns a service's environment with two partitions, and the defaults of Compose's other variables. */
     private Map<String, String> environment(String service) {
-        return services.path(service).path("environment").propertyStream()
-                .collect(Collectors.toMap(Map.Entry::getKey, variable -> variable.getValue().asText()
+        return services.path(service)
+                .path("environment")
+                .propertyStream()
+                .collect(Collectors.toMap(Map.Entry::getKey, variable -> variable.getValue()
+                        .asText()
                         .replaceAll("\\$\\{HEREABOUTS_PARTITIONS.*}", "2")
                         .replaceAll("\\$\\{\\w+:-(.*?)}", "$1")));
     }
@@ -218,7 +250,8 @@ class ComposeIT {
     }
 
     private int haproxy(int backend) throws InterruptedException {
-        return started.add(HaProxy.start(HaProxy.Header.PROXY_V2, List.of(HaProxy.Backend.unchecked(backend)))).port();
+        return started.add(HaProxy.start(HaProxy.Header.PROXY_V2, List.of(HaProxy.Backend.unchecked(backend))))
+                .port();
     }
 
     private static Stream<String> options(Map<String, ?> settings) {

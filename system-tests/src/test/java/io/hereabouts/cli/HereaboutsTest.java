@@ -29,6 +29,9 @@ import picocli.CommandLine;
 
 class HereaboutsTest {
 
+    /** The version number is known only if the classes come from the jar. */
+    private static final String VERSION = "(?m)^hereabouts (development build|\\d+\\.\\d+)";
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
@@ -314,13 +317,15 @@ class HereaboutsTest {
         assertThat(run("--help")).isZero();
         assertThat(run("sub", "--help")).isZero();
         assertThat(run("--version")).isZero();
-        assertThat(out.toString()).contains("Usage: hereabouts", "--neighborhood", "hereabouts development build");
+        assertThat(out.toString())
+                .contains("Usage: hereabouts", "--neighborhood")
+                .containsPattern(VERSION);
     }
 
     @Test
     void shouldShowTheVersionAfterASubcommand() {
         assertThat(run("world", "list", "--version")).isZero();
-        assertThat(out.toString()).startsWith("hereabouts development build");
+        assertThat(out.toString()).containsPattern(VERSION);
     }
 
     @Test

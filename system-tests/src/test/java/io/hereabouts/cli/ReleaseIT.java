@@ -36,7 +36,8 @@ class ReleaseIT {
 
     @BeforeAll
     static void install() throws Exception {
-        Path archive = Path.of("../cli/target", "hereabouts-" + VERSION + ".tar.gz").toAbsolutePath();
+        Path archive =
+                Path.of("../cli/target", "hereabouts-" + VERSION + ".tar.gz").toAbsolutePath();
         home = directory.resolve("with space").resolve("hereabouts-" + VERSION);
         ShellCommand.run(
                 """

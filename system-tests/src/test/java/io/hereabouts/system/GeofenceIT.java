@@ -239,7 +239,7 @@ class GeofenceIT {
     }
 
     @Test
-    void shouldFilterTheMessagesThatStayOnOneEdge() {
+    void shouldFilterMessagesWithoutEntity() {
         MqttTestClient local = client(stack.east, "local");
         local.blocking()
                 .publish(MqttPackets.message(topic, QOS_1, "0")
@@ -267,7 +267,9 @@ class GeofenceIT {
 
         subscriber.subscribe(topic, QOS_1, "geofence", IN_PARIS, "geofence-id", "high");
         local.publish(topic, QOS_1, "11");
-        assertReceived(subscriber, "1", "9", "10");
+        retain(local, "");
+        local.publish(topic, QOS_1, "12", "location", PARIS);
+        await().untilAsserted(() -> assertThat(subscriber.payloads()).containsExactly("1", "9", "10", "12"));
     }
 
     @Test

@@ -72,8 +72,6 @@ class HttpApiIT {
                                 "1",
                                 "mqtt.port",
                                 "0",
-                                "mqtt.persistence",
-                                "memory",
                                 "console.port",
                                 "0",
                                 "console.url",

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode;
-import com.hivemq.extension.sdk.api.packets.general.Qos;
-import com.hivemq.extension.sdk.api.services.Services;
-import com.hivemq.extension.sdk.api.services.builder.Builders;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.subscription.Constraint;
@@ -91,7 +88,7 @@ class NamedSubscriptionIT {
         Path security = Files.writeString(
                 directory.resolve("security.yaml"),
                 "anonymous: {roles: [reader]}\nroles: {reader: {subscribe: [{topics: 'public/#'}]}}");
-        open = edge("open", "bridge.topics=bridged/#");
+        open = edge("open");
         secured = edge("secured", "security.file=" + security);
         publisher = stack.kafka.add(MqttTestClient.connected(stack.kafka.west.port(), "publisher"));
     }
@@ -174,33 +171,23 @@ class NamedSubscriptionIT {
                 .containsOnly(IN + "paris/shared"));
     }
 
-    @Test
-    void shouldFilterBridgedMessagesByContent() {
-        MqttTestClient client = stack.subscriber(open.port(), IN + "fast/bridged/#");
-
-        client.publish("bridged/1", QOS_1, "{\"speed\":40}");
-        client.publish("bridged/1", QOS_1, "{\"speed\":60}");
-
-        awaitReceived(client, IN + "fast/bridged/1={\"speed\":60}");
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void shouldSendABridgedMessageOnceForANameThatMatchesAllTopics(int qos) {
-        MqttTestClient client = stack.subscriber(open.port(), "bridged/2");
+    void shouldSendAPlainMessageOnceForANameThatMatchesAllTopics(int qos) {
+        MqttTestClient client = stack.subscriber(open.port(), "once");
         client.subscribe(IN + "fast/#", QOS_1);
 
-        client.publish("bridged/2", MqttPackets.qos(qos), SPEED_60);
+        client.publish("once", MqttPackets.qos(qos), SPEED_60);
         await().atMost(FieldStack.TIMEOUT).until(() -> client.received().size() >= 2);
-        // it follows any copy that the first has left in HiveMQ's queue
+        // This message follows any duplicate of the first, because both have the same publisher.
         client.publish("last", QOS_1, SPEED_60);
 
         await().until(() -> client.received().stream()
                 .anyMatch(each -> each.getTopic().toString().endsWith("/last")));
         assertThat(client.received())
                 .map(each -> each.getTopic().toString())
-                .filteredOn(topic -> topic.endsWith("bridged/2"))
-                .containsExactlyInAnyOrder("bridged/2", IN + "fast/bridged/2");
+                .filteredOn(topic -> topic.endsWith("once"))
+                .containsExactlyInAnyOrder("once", IN + "fast/once");
     }
 
     @Test
@@ -240,75 +227,6 @@ class NamedSubscriptionIT {
             await().until(() -> client.payloads().contains("end"));
             assertThat(client.payloads()).containsExactly("end");
         });
-    }
-
-    @Test
-    void shouldDropPlainMessagesThatWereQueuedOfflineForAnEarlierDefinition() throws IOException {
-        define("queuing", "{content-filter: 'payload.speed > 50'}");
-        MqttTestClient before =
-                stack.add(MqttTestClient.create(open.port(), "queuing")).startSession(600);
-        await().until(() -> FieldStack.subscribe(before, IN + "queuing/queue").code() == 1);
-        before.subscribe("queue/plain", QOS_1);
-        before.disconnect();
-        MqttTestClient local = stack.client(open.port(), "local");
-        local.publish("queue", QOS_1, "slow");
-        local.publish("queue", QOS_1, SPEED_60);
-        local.publish("queue/plain", QOS_1, "kept");
-        define("queuing", IN_FRANKFURT);
-        awaitServed(open, "queuing", NamedSubscriptionIT::isInFrankfurt);
-
-        MqttTestClient after = stack.add(MqttTestClient.create(open.port(), "queuing"));
-        assertThat(after.resumeSession(600)).isTrue();
-
-        awaitReceived(after, "queue/plain=kept");
-    }
-
-    @Test
-    void shouldDropPlainMessagesThatWereQueuedForASubscriptionThatHasEnded() {
-        MqttTestClient before = stack.add(MqttTestClient.builder(open.port(), "ending")
-                .manualAcknowledgement()
-                .build());
-        before.blocking()
-                .connectWith()
-                .sessionExpiryInterval(600)
-                .restrictions()
-                .receiveMaximum(1)
-                .applyRestrictions()
-                .send();
-        before.subscribe(IN + "fast/ended", QOS_1);
-        before.subscribe("ended/plain", QOS_1);
-        MqttTestClient local = stack.client(open.port(), "local");
-        local.publish("ended/plain", QOS_1, "unacknowledged");
-        awaitReceived(before, "ended/plain=unacknowledged");
-        local.publish("ended", QOS_1, "slow");
-        local.publish("ended/plain", QOS_1, "kept");
-        before.blocking().unsubscribeWith().topicFilter(IN + "fast/ended").send();
-        before.disconnect();
-
-        MqttTestClient after = stack.add(MqttTestClient.create(open.port(), "ending"));
-        assertThat(after.resumeSession(600)).isTrue();
-
-        awaitReceived(after, "ended/plain=unacknowledged", "ended/plain=kept");
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldKeepPlainMessagesForASubscriptionOfAnotherExtension() throws Exception {
-        // HiveMQ's static services are those of the edge that started last
-        MqttTestClient client = stack.client(edge("extended").port(), "extended");
-        client.subscribe(IN + "fast/filtered", QOS_1);
-        Services.subscriptionStore()
-                .addSubscription(
-                        "extended",
-                        Builders.topicSubscription()
-                                .topicFilter("added/#")
-                                .qos(Qos.AT_LEAST_ONCE)
-                                .build())
-                .join();
-
-        client.publish("added/1", QOS_1, "kept");
-
-        awaitReceived(client, "added/1=kept");
     }
 
     @ParameterizedTest

@@ -146,13 +146,14 @@ class RefusalIT {
     }
 
     @Test
-    void shouldRefuseHiddenTopics() {
+    void shouldRefuseTheTopicsOfTheEdgeItself() {
         try (MqttTestClient hostile = MqttTestClient.connected(stack.mqttPort(), "hostile")) {
             assertThat(hostile.subscribeAsync("$hereabouts/#", 1).join().refused())
                     .isTrue();
             Ack published =
                     hostile.publishAsync("$hereabouts/n/x/a", 1, "x", "zone/1").join();
-            assertThat(published.refused()).isTrue();
+            assertThat(published.code()).isEqualTo(0x90);
+            assertThat(hostile.isConnected()).isTrue();
         }
     }
 

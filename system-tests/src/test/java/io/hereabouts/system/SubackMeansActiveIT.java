@@ -92,6 +92,7 @@ class SubackMeansActiveIT {
             Ack ack = client.subscribeAsync("late/#", 1, descriptor(-1), "late").join();
             assertThat(ack.code()).isEqualTo(0x97);
             assertThat(ack.reason()).isNotBlank();
+            assertThat(client.subscribeAsync("plain/#", 1).join().code()).isEqualTo(0x97);
         }
     }
 
