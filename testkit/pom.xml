@@ -9,7 +9,7 @@
   </parent>
   <artifactId>hereabouts-testkit</artifactId>
   <name>Hereabouts: testkit</name>
-  <description>Seeded city, oracle, delivery guarantees, process harness, MQTT test client</description>
+  <description>Seeded city, oracle, delivery guarantees, process harness, MQTT test clients</description>
 
   <dependencies>
     <dependency>

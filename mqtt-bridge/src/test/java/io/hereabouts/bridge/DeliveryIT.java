@@ -19,6 +19,7 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

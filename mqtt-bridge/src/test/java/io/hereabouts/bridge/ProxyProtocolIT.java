@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.HaProxy;
 import io.hereabouts.testkit.process.HaProxy.Backend;
 import io.hereabouts.testkit.process.HaProxy.Header;

@@ -24,6 +24,7 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -328,8 +329,8 @@ class RefusalsIT {
         for (int attempt = 0; attempt < 3; attempt++) {
             answers.add(
                     attempt < 2
-                            ? RawMqtt.inSession(EDGE, attempt == 0, topic, entity, payload)
-                            : RawMqtt.inSession(EDGE, false, "a", "known", "another"));
+                            ? RawMqtt.inSession(EDGE.port(), attempt == 0, topic, entity, payload)
+                            : RawMqtt.inSession(EDGE.port(), false, "a", "known", "another"));
         }
         assertThat(answers).containsExactly(code, code, 0);
         assertThat(STACK.records(STACK.topics.publications())).hasSize(before + 1);

@@ -12,6 +12,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -164,7 +165,7 @@ class SessionRestartIT {
     @Test
     void shouldWriteAQos2PublishOnceUntilItIsReleasedWhateverDupSays() throws Exception {
         Edge first = stack.persistentEdge(directory);
-        assertThat(RawMqtt.inSession(first, true, "t", "x", "same")).isZero();
+        assertThat(RawMqtt.inSession(first.port(), true, "t", "x", "same")).isZero();
         first.close();
 
         try (RawMqtt back = new RawMqtt(stack.persistentEdge(directory).port(), "127.0.0.1")) {

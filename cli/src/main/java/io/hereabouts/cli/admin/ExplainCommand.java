@@ -44,7 +44,6 @@ import picocli.CommandLine.Option;
         })
 public final class ExplainCommand implements Callable<Integer> {
 
-
     @Mixin
     private EdgeOptions options;
 
@@ -119,7 +118,8 @@ public final class ExplainCommand implements Callable<Integer> {
                     GeofenceCodec.write(InputException.checked("--geofence: ", () -> GeofenceCodec.readSent(fence))));
         }
         if (entity == null && at == null && fence == null && topic == null) {
-            throw new InputException("expected --topic, --entity, --location or --geofence to describe the publication");
+            throw new InputException(
+                    "expected --topic, --entity, --location or --geofence to describe the publication");
         }
         Optional.ofNullable(entity).ifPresent(value -> probe.put("entity", value));
         Optional.ofNullable(topic).ifPresent(value -> probe.put("topic", value));

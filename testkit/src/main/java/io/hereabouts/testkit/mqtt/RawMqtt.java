@@ -1,5 +1,8 @@
-package io.hereabouts.bridge;
+package io.hereabouts.testkit.mqtt;
 
+import com.hivemq.mqtt.message.pubcomp.PUBCOMP;
+import com.hivemq.mqtt.message.pubrec.PUBREC;
+import com.hivemq.mqtt.message.pubrel.PUBREL;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.DataOutputStream;
@@ -15,8 +18,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** A client that sends what no client library would. */
-final class RawMqtt implements Closeable {
+/**
+ * An MQTT 5 client on a plain socket, for packets and sequences that no client library would send. Other tests use
+ * {@link MqttTestClient}. A read throws {@link SocketTimeoutException} after 20 s. Not thread-safe.
+ */
+public final class RawMqtt implements Closeable {
 
     private static final int QOS_1 = 0x32;
     private static final int QOS_2 = 0x34;
@@ -28,17 +34,17 @@ final class RawMqtt implements Closeable {
     private final Socket socket;
 
     /** @param from address of this machine, any of 127.0.0.0/8 */
-    RawMqtt(int port, String from) throws IOException {
+    public RawMqtt(int port, String from) throws IOException {
         socket = new Socket(InetAddress.getByName("localhost"), port, InetAddress.getByName(from), 0);
         socket.setSoTimeout(20_000);
     }
 
-    /** A CONNECT with clean start. */
-    void connect(byte[] clientId, String user, String password, byte[] properties) throws IOException {
+    /** Sends a CONNECT with Clean Start. */
+    public void connect(byte[] clientId, String user, String password, byte[] properties) throws IOException {
         connect(clientId, user, password, properties, true);
     }
 
-    void connect(byte[] clientId, String user, String password, byte[] properties, boolean cleanStart)
+    public void connect(byte[] clientId, String user, String password, byte[] properties, boolean cleanStart)
             throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream body = new DataOutputStream(bytes);
@@ -63,7 +69,7 @@ final class RawMqtt implements Closeable {
         return bytes.toByteArray();
     }
 
-    void send(int type, byte[] body) throws IOException {
+    public void send(int type, byte[] body) throws IOException {
         send(packet(type, body));
     }
 
@@ -75,8 +81,8 @@ final class RawMqtt implements Closeable {
         }
     }
 
-    /** A SUBSCRIBE to these at QoS 0. */
-    void subscribe(String... filters) throws IOException {
+    /** Sends a SUBSCRIBE to these topic filters at QoS 0. */
+    public void subscribe(String... filters) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream body = new DataOutputStream(bytes);
         body.writeShort(1);
@@ -88,8 +94,9 @@ final class RawMqtt implements Closeable {
         send(0x82, bytes.toByteArray());
     }
 
-    /** An UNSUBSCRIBE and a SUBSCRIBE to each of these with its user property, without a wait for any answer. */
-    void unsubscribeAndSubscribe(String unsubscribed, String property, Map<String, String> filters) throws IOException {
+    /** Sends an UNSUBSCRIBE, then a SUBSCRIBE for each key of {@code filters} with the value as user property. */
+    public void unsubscribeAndSubscribe(String unsubscribed, String property, Map<String, String> filters)
+            throws IOException {
         ByteArrayOutputStream packets = new ByteArrayOutputStream();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream body = new DataOutputStream(bytes);
@@ -105,8 +112,8 @@ final class RawMqtt implements Closeable {
         send(packets.toByteArray());
     }
 
-    /** A SUBSCRIBE to one, with these options as MQTT has them in a byte. */
-    void subscribe(byte[] properties, String filter, int options) throws IOException {
+    /** Sends a SUBSCRIBE to one topic filter, with this Subscription Options byte. */
+    public void subscribe(byte[] properties, String filter, int options) throws IOException {
         send(0x82, subscribe(1, properties, filter, options));
     }
 
@@ -121,10 +128,10 @@ final class RawMqtt implements Closeable {
         return bytes.toByteArray();
     }
 
-    /** A client with a session that outlives it: publishes under packet id 1 and is gone. Returns as {@link #publishQos2}. */
-    static int inSession(Edge edge, boolean cleanStart, String topic, String entity, String payload)
+    /** Connects with a persistent session, calls {@link #publishQos2} with packet id 1, and closes the socket. */
+    public static int inSession(int port, boolean cleanStart, String topic, String entity, String payload)
             throws IOException {
-        try (RawMqtt client = new RawMqtt(edge.port(), "127.0.0.1")) {
+        try (RawMqtt client = new RawMqtt(port, "127.0.0.1")) {
             byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
             client.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry, cleanStart);
             if (client.reason() != 0) {
@@ -134,35 +141,35 @@ final class RawMqtt implements Closeable {
         }
     }
 
-    /** A PUBLISH at QoS 2 about an entity; returns the reason code of its PUBREC, -1 if the connection is ended instead. */
-    int publishQos2(int packetId, String topic, String entity, String payload) throws IOException {
+    /** Publishes at QoS 2. Returns the reason code of the PUBREC, or -1 if the connection ends. */
+    public int publishQos2(int packetId, String topic, String entity, String payload) throws IOException {
         return publish(QOS_2, packetId, topic, userProperties(1, "entity", entity), payload);
     }
 
     /**
-     * A PUBLISH at QoS 1 about an entity; returns the reason code of its PUBACK, -1 if the connection is ended instead.
+     * Publishes at QoS 1. Returns the reason code of the PUBACK, or -1 if the connection ends.
      *
-     * @param topic that the alias is for from now on; empty: the one that it is for
+     * @param topic the new topic name of the alias, or empty to use its current topic name
      */
-    int publishQos1(String topic, int topicAlias, String entity, String payload) throws IOException {
+    public int publishQos1(String topic, int topicAlias, String entity, String payload) throws IOException {
         ByteArrayOutputStream properties = new ByteArrayOutputStream();
         properties.write(new byte[] {0x23, 0, (byte) topicAlias});
         properties.write(userProperties(1, "entity", entity));
         return publish(QOS_1, 1, topic, properties.toByteArray(), payload);
     }
 
-    /** A PUBLISH at QoS 1 or 2 that says it was sent before. Returns the reason code of its acknowledgement. */
-    int publishAgain(int qos, int packetId, String topic, String entity, String payload) throws IOException {
+    /** Publishes at QoS 1 or 2 with the DUP flag. Returns the reason code of its acknowledgement. */
+    public int publishAgain(int qos, int packetId, String topic, String entity, String payload) throws IOException {
         return publish((qos == 1 ? QOS_1 : QOS_2) | DUP, packetId, topic, userProperties(1, "entity", entity), payload);
     }
 
-    /** A PUBLISH at QoS 1 about an entity, without a wait for any answer. */
-    void sendQos1(String topic, String entity, String payload) throws IOException {
+    /** Publishes at QoS 1 without waiting for the PUBACK. */
+    public void sendQos1(String topic, String entity, String payload) throws IOException {
         sendPublish(QOS_1, 1, topic, userProperties(1, "entity", entity), payload);
     }
 
-    /** A PUBREL; returns when its PUBCOMP has come. */
-    void release(int packetId) throws IOException {
+    /** Sends a PUBREL, and waits for the PUBCOMP. */
+    public void release(int packetId) throws IOException {
         send(PUBREL, new byte[] {(byte) (packetId >> 8), (byte) packetId});
         InputStream in = socket.getInputStream();
         if (in.read() != PUBCOMP) {
@@ -193,8 +200,8 @@ final class RawMqtt implements Closeable {
         return acknowledgement.length > 2 ? acknowledgement[2] & 0xFF : 0;
     }
 
-    /** Reads a packet of less than 16 KiB; returns its bytes in all. */
-    int receiveSize() throws IOException {
+    /** Reads a packet of less than 16 KiB; returns its total size in bytes. */
+    public int receiveSize() throws IOException {
         InputStream in = socket.getInputStream();
         in.skipNBytes(1);
         int length = length(in);
@@ -203,17 +210,17 @@ final class RawMqtt implements Closeable {
     }
 
     /** Reads a PUBLISH at QoS 2; returns its packet id. */
-    byte[] receiveQos2() throws IOException {
+    public byte[] receiveQos2() throws IOException {
         return receivePublish(QOS_2);
     }
 
     /** Reads a PUBLISH at QoS 1; returns its packet id. */
-    byte[] receiveQos1() throws IOException {
+    public byte[] receiveQos1() throws IOException {
         return receivePublish(QOS_1);
     }
 
     /** Sends a PUBACK. */
-    void acknowledge(byte[] packetId) throws IOException {
+    public void acknowledge(byte[] packetId) throws IOException {
         send(0x40, packetId);
     }
 
@@ -228,19 +235,19 @@ final class RawMqtt implements Closeable {
     }
 
     /** Answers a PUBLISH at QoS 2 with an error, after which no PUBREL is to come. */
-    void refuseQos2() throws IOException {
+    public void refuseQos2() throws IOException {
         byte[] packetId = receiveQos2();
         send(PUBREC, new byte[] {packetId[0], packetId[1], (byte) 0x80});
     }
 
     /** Takes a PUBLISH at QoS 2 up to its PUBREL, which it leaves unanswered; returns the packet id. */
-    byte[] receiveUpToPubrel() throws IOException {
+    public byte[] receiveUpToPubrel() throws IOException {
         send(PUBREC, receiveQos2());
         return receivePubrel();
     }
 
     /** Reads a PUBREL; returns its packet id. */
-    byte[] receivePubrel() throws IOException {
+    public byte[] receivePubrel() throws IOException {
         InputStream in = socket.getInputStream();
         if (in.read() != PUBREL) {
             throw new IOException("not a PUBREL");
@@ -249,12 +256,12 @@ final class RawMqtt implements Closeable {
     }
 
     /** Answers a PUBREL. */
-    void complete(byte[] packetId) throws IOException {
+    public void complete(byte[] packetId) throws IOException {
         send(PUBCOMP, packetId);
     }
 
-    /** The reason codes at the end of the SUBACK that comes, so many of them; empty if the connection is ended. */
-    List<Integer> granted(int count) throws IOException {
+    /** Reads a SUBACK. Returns its last {@code count} reason codes, or none if the connection ends. */
+    public List<Integer> granted(int count) throws IOException {
         InputStream in = socket.getInputStream();
         if (in.read() != 0x90) {
             return List.of();
@@ -267,8 +274,8 @@ final class RawMqtt implements Closeable {
         return codes;
     }
 
-    /** The reason code of the CONNACK or DISCONNECT that comes; -1 if the connection is closed without. */
-    int reason() throws IOException {
+    /** Reads a CONNACK or DISCONNECT. Returns its reason code, or -1 if the connection closes first. */
+    public int reason() throws IOException {
         try {
             InputStream in = socket.getInputStream();
             int type = in.read();
@@ -284,7 +291,7 @@ final class RawMqtt implements Closeable {
         }
     }
 
-    /** Of the rest of the packet whose type has been read. */
+    /** Reads the Remaining Length of a packet. */
     private static int length(InputStream in) throws IOException {
         int length = 0;
         for (int shift = 0, next = 0x80; next >= 0x80; shift += 7) {
@@ -294,8 +301,8 @@ final class RawMqtt implements Closeable {
         return length;
     }
 
-    /** User properties, so many of them. */
-    static byte[] userProperties(int count, String name, String value) {
+    /** Encodes {@code count} copies of a user property. */
+    public static byte[] userProperties(int count, String name, String value) {
         try {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             DataOutputStream body = new DataOutputStream(bytes);
