@@ -23,9 +23,11 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever is in its way, a resolver takes over as soon as it can, and says so if it cannot. */
+@Tag("slow")
 class StateRestoreIT extends ResolverFixture {
 
     private static final NeighborhoodDescriptor ZONE = TestCity.sensorsIn("zone/55");

@@ -15,9 +15,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Partitions are read before it is their turn, and a load has all that was written by then all the same. */
+@Tag("slow")
 class FilterLoadsIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);

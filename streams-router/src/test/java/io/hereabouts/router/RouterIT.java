@@ -239,6 +239,7 @@ class RouterIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSeeThatEdgeTopicsAreGoneAlthoughKafkaDoesNotDescribeAnother() throws Exception {
         TopicCatalogue topics = topics("long".repeat(45) + ".");
         RouterConfig config = RouterConfig.builder(kafka, topics)
@@ -351,6 +352,7 @@ class RouterIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldStopAndNotBeReadyWhenThreadsDieAgainAndAgain() throws Exception {
         TopicCatalogue topics = topics("stops.");
         Router.LoaderDecorator broken = FaultyLoader.by((partition, takeOver, sink) -> {

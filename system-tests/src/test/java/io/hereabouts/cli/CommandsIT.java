@@ -40,6 +40,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -219,6 +220,7 @@ class CommandsIT {
 
     @Test
     @Order(3)
+    @Tag("slow")
     void shouldSayAtOnceThatKafkaDoesNotAnswer() {
         Stream.of(
                         "world list",
@@ -477,6 +479,7 @@ class CommandsIT {
 
     @Test
     @Order(80)
+    @Tag("slow")
     void shouldSayWhenASilentEdgeWasLastHeardOfAndWhatToDo() throws Exception {
         TopicCatalogue topics = stack.wiring().topics();
         EdgeId gone = EdgeId.of("gone");

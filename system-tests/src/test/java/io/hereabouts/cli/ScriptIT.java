@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class ScriptIT {
 
     /** The script hides a failure of it, and goes on without an archive. */
     @Test
+    @Tag("slow")
     void shouldCompleteTheTrainingRunWithoutServers() throws InterruptedException {
         try (ChildProcess run = Jvm.of("training", TrainingRun.class).small(256).start()) {
             assertThat(run.awaitExit(Duration.ofMinutes(1))).isZero();

@@ -17,6 +17,7 @@ import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Http;
@@ -57,6 +58,7 @@ class AdministrationIT {
     private int firstHttp;
     private int secondHttp;
     private int console;
+    private String topicPrefix;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
@@ -77,13 +79,14 @@ class AdministrationIT {
                   device: {relays: true, publish: [{topics: '#', about: anything}], subscribe: [{topics: '#'}]}
                 """
                         .formatted(BcryptFunction.getInstance(4).hash("secret").getResult(), AREA));
+TestKafka kafka = started.add(TestKafka.shared());
+topicPrefix = kafka.prefix();
         Map<String, String> settings = new HashMap<>(Map.of(
                 "data",
                 directory.resolve("a").toString(),
                 "edge.id",
                 "a",
-                "kafka.port",
-                "0",
+                "kafka.bootstrap-servers", kafka.bootstrapServers(), "topics.prefix", kafka.prefix(),
                 "mqtt.port",
                 "0",
                 "console.port",
@@ -97,8 +100,6 @@ class AdministrationIT {
         OpsEndpoint ofStack = endpoint();
         stack.serve(ofStack);
         firstHttp = ofStack.port();
-        settings.putAll(
-                Map.of("data", directory.resolve("b").toString(), "kafka.bootstrap-servers", stack.kafkaServers()));
         OpsEndpoint endpoint = endpoint();
         Edge edge = started.add(Edge.launch(
                 Wiring.of(Settings.load(Optional.empty(), settings, Map.of())).edge(EdgeId.of("b")),
@@ -151,7 +152,7 @@ class AdministrationIT {
     @Test
     void shouldServeTheSchemaRegistryWithoutCredentials() throws Exception {
         assertThat(new Http(firstHttp).get("/registry/subjects").body())
-                .contains("hereabouts.publications-value", "hereabouts.deliveries.b-value");
+                .contains(topicPrefix + "publications-value", topicPrefix + "deliveries.b-value");
     }
 
     @Test

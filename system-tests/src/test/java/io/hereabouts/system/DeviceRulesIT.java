@@ -85,7 +85,7 @@ class DeviceRulesIT {
                 "kafka.bootstrap-servers",
                 kafka.bootstrapServers(),
                 "topics.prefix",
-                kafka.prefix(),
+                kafka.prefix(), "topics.partitions", "2",
                 "mqtt.port",
                 "0",
                 "security.file",

@@ -49,6 +49,7 @@ class HttpApiIT {
     @TempDir
     static Path directory;
 
+    private static TestKafka kafka;
     private static EmbeddedStack stack;
     private static URI console;
     private static ApiClient reader;
@@ -57,7 +58,7 @@ class HttpApiIT {
     @BeforeAll
     static void start() throws Exception {
         var metrics = new SimpleMeterRegistry();
-        TestKafka kafka = TestKafka.shared();
+        kafka = TestKafka.shared();
         stack = EmbeddedStack.launch(
                 Settings.load(
                         Optional.empty(),
@@ -91,6 +92,7 @@ class HttpApiIT {
     @AfterAll
     static void stop() {
         stack.close();
+        kafka.close();
     }
 
     @Test

@@ -59,7 +59,6 @@ final class TwoEdges implements AutoCloseable {
             }
             Router router = started.add(
                     Router.launch(RouterConfig.builder(kafka, topics).build(), meters));
-            router.awaitRunning(Duration.ofMinutes(1));
             world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
             world.apply(ChangeSet.upsert(CITY.entities()));
             started.add(
@@ -67,6 +66,7 @@ final class TwoEdges implements AutoCloseable {
             east = started.add(edge("east", kafka));
             west = started.add(edge("west", kafka));
             proxy = started.add(FaultProxy.to("127.0.0.1", east.port()));
+            router.awaitRunning(Duration.ofMinutes(1));
         } catch (Exception e) {
             started.close();
             throw e;

@@ -29,11 +29,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.GeometryFactory;
 
 /** Several writers at once, the world among them: versions are in commit order, and a reader misses none. */
+@Tag("slow")
 final class ConcurrentWritersIT extends PostgisWorldFixture {
 
     private static final int FOREIGN = 3;

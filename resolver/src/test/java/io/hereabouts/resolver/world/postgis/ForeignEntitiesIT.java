@@ -18,12 +18,14 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.locationtech.jts.io.WKTReader;
 
 /** Rows that other programs write keep the rules that imports keep, or are refused with a reason. */
+@Tag("slow")
 final class ForeignEntitiesIT {
 
     private static final Duration LONG = Duration.ofSeconds(20);

@@ -1,0 +1,35 @@
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  full:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    container:
+      image: debian:bookworm
+      # The chaos tests create network namespaces and mount small file systems.
+      options: --init --shm-size=2g --privileged
+    env:
+      LANG: C.UTF-8
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: ./verify full
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-and-coverage
+          path: |
+            target/verify
+            */target/*-reports
+            system-tests/target/site/jacoco-aggregate
