@@ -42,14 +42,18 @@ class LoginsTest {
     @AutoClose
     private final Started started = new Started();
 
-    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private URI endpoint;
 
     @BeforeEach
     void start() throws Exception {
         Path file = writeSecurityFile(HASH);
         ConsoleConfig config = ConsoleConfig.of(
-                Settings.load(Optional.empty(), Map.of("security.file", file.toString(), "security.reload", "50ms"), Map.of()),
+                Settings.load(
+                        Optional.empty(),
+                        Map.of("security.file", file.toString(), "security.reload", "50ms"),
+                        Map.of()),
                 KafkaConnection.to("127.0.0.1:1"),
                 Map.of());
         Clock clock = Clock.systemUTC();
@@ -57,9 +61,10 @@ class LoginsTest {
                 config.security().orElseThrow(), new DescriptorParser(config.descriptors()), clock, outcome -> {}));
         Logins logins = new Logins(config, new HttpAuthenticator(Optional.of(access), new Audit(clock)));
         Javalin server = Javalin.create(javalin -> {
-            logins.addTo(javalin.routes);
-            javalin.routes.exception(HttpStatusException.class, (e, http) -> http.status(e.status()));
-        }).start("127.0.0.1", 0);
+                    logins.addTo(javalin.routes);
+                    javalin.routes.exception(HttpStatusException.class, (e, http) -> http.status(e.status()));
+                })
+                .start("127.0.0.1", 0);
         started.add(server::stop);
         endpoint = URI.create("http://127.0.0.1:" + server.port() + "/api/session");
     }
@@ -124,12 +129,19 @@ class LoginsTest {
     }
 
     private String logIn(String user, String previousCookie) throws Exception {
-        return post(user, "secret", previousCookie).headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
+        return post(user, "secret", previousCookie)
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow()
+                .split(";", 2)[0];
     }
 
     /** Returns the name of the user who is logged in with the cookie, or the empty string. */
     private String userOf(String cookie) throws Exception {
-        return Request.JSON.readTree(send("GET", "", cookie).body()).required("user").asText("");
+        return Request.JSON
+                .readTree(send("GET", "", cookie).body())
+                .required("user")
+                .asText("");
     }
 
     private HttpResponse<String> post(String user, String password, String cookie) throws Exception {
@@ -146,13 +158,18 @@ class LoginsTest {
     }
 
     private Path writeSecurityFile(String passwordHash) throws IOException {
-        String yaml = """
+        String yaml =
+                """
                 users:
                   ann: {password: '%1$s', roles: [reader]}
                   bob: {password: '%1$s', roles: [reader]}
                 roles: {reader: {permissions: [read-world]}}
-                """.formatted(passwordHash);
-        return Files.move(Files.writeString(directory.resolve("next"), yaml), directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
+                """
+                        .formatted(passwordHash);
+        return Files.move(
+                Files.writeString(directory.resolve("next"), yaml),
+                directory.resolve("security.yaml"),
+                StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static String hash(String password) {

@@ -79,14 +79,17 @@ class AdministrationIT {
                   device: {relays: true, publish: [{topics: '#', about: anything}], subscribe: [{topics: '#'}]}
                 """
                         .formatted(BcryptFunction.getInstance(4).hash("secret").getResult(), AREA));
-TestKafka kafka = started.add(TestKafka.shared());
-topicPrefix = kafka.prefix();
+        TestKafka kafka = started.add(TestKafka.shared());
+        topicPrefix = kafka.prefix();
         Map<String, String> settings = new HashMap<>(Map.of(
                 "data",
                 directory.resolve("a").toString(),
                 "edge.id",
                 "a",
-                "kafka.bootstrap-servers", kafka.bootstrapServers(), "topics.prefix", kafka.prefix(),
+                "kafka.bootstrap-servers",
+                kafka.bootstrapServers(),
+                "topics.prefix",
+                kafka.prefix(),
                 "mqtt.port",
                 "0",
                 "console.port",
