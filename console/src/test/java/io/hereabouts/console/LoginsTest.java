@@ -8,6 +8,8 @@ import io.hereabouts.bridge.security.AccessControl;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.ops.BoundedConnector;
+import io.hereabouts.runtime.ops.BufferingHandler;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
@@ -61,10 +63,12 @@ class LoginsTest {
                 config.security().orElseThrow(), new DescriptorParser(config.descriptors()), clock, outcome -> {}));
         Logins logins = new Logins(config, new HttpAuthenticator(Optional.of(access), new Audit(clock)));
         Javalin server = Javalin.create(javalin -> {
+                    javalin.jetty.addConnector((jetty, http) -> new BoundedConnector(jetty, http, "127.0.0.1", 0));
+                    javalin.jetty.modifyServer(jetty -> jetty.setHandler(new BufferingHandler(Request.MAX_BODY_BYTES)));
                     logins.addTo(javalin.routes);
                     javalin.routes.exception(HttpStatusException.class, (e, http) -> http.status(e.status()));
                 })
-                .start("127.0.0.1", 0);
+                .start();
         started.add(server::stop);
         endpoint = URI.create("http://127.0.0.1:" + server.port() + "/api/session");
     }

@@ -83,6 +83,7 @@ class ComposeIT {
         addresses.put("world.postgis.user", database.user());
         addresses.put("world.postgis.password", database.password());
         addresses.put("http.port", "0");
+        addresses.put("mqtt.host", "127.0.0.1");
         cli(command("topics").split(" ", -1));
 
         int tcp = Ports.free();
@@ -108,6 +109,7 @@ class ComposeIT {
 
     @Test
     void shouldServeTcpAndWebSocketAndStoreOnlyTheEdgeId() throws IOException {
+        assertThat(environment("edge")).containsEntry("HEREABOUTS_MQTT_HOST", "0.0.0.0");
         try (MqttTestClient device = MqttTestClient.connected(mqttPort, "device");
                 MqttTestClient browser = MqttTestClient.builder(websocketPort, "browser")
                         .configure(client ->
