@@ -227,7 +227,12 @@ class DoctorIT {
                             .out())
                     .contains(
                             "(owntracks/{user}/{device})", "no entity phone/ann", "POINT (1 2) is inside its geofence");
-            assertThat(explain("--client", "home", "--topic", "cmnd/a").out()).contains("does not match cmnd/a");
+            assertThat(explain("--client", "home", "--topic", "cmnd/a").code()).isEqualTo(1);
+
+            home.subscribe("cmnd/#", MqttQos.AT_LEAST_ONCE);
+            await().untilAsserted(() -> assertThat(
+                            explain("--client", "home", "--topic", "cmnd/a").out())
+                    .contains("cmnd/# matches cmnd/a", "It goes to the client's edge"));
         }
     }
 

@@ -98,7 +98,6 @@ class HereaboutsTest {
                 "router --set router.threads=0|router.threads is 0",
                 "edge --set mqtt.port=-1|mqtt.port is '-1'",
                 "resolver --set nonsense=1|nonsense",
-                "explain --client c|--entity",
                 "explain --client c --entity e --topic a/#|topic",
                 "explain --client c --entity e --edge-http nowhere|--edge-http is 'nowhere', expected HOST:PORT",
                 "doctor -p 99999|-p is 99999, expected 1 to 65535",

@@ -50,7 +50,7 @@ public final class ExplainCommand implements Callable<Integer> {
     @Option(names = "--client", paramLabel = "ID", required = true, description = "client id of the subscriber")
     private String client = "";
 
-    @Option(names = "--entity", paramLabel = "ID", description = "entity of the publication")
+    @Option(names = "--entity", paramLabel = "ID", description = "entity of the publication; default: none")
     private @Nullable String entity;
 
     @Option(names = "--location", paramLabel = "POINT", description = "location of the publication")
@@ -117,10 +117,6 @@ public final class ExplainCommand implements Callable<Integer> {
                     "geofence",
                     GeofenceCodec.write(InputException.checked("--geofence: ", () -> GeofenceCodec.readSent(fence))));
         }
-        if (entity == null && at == null && fence == null && topic == null) {
-            throw new InputException(
-                    "expected --topic, --entity, --location or --geofence to describe the publication");
-        }
         Optional.ofNullable(entity).ifPresent(value -> probe.put("entity", value));
         Optional.ofNullable(topic).ifPresent(value -> probe.put("topic", value));
         return probe;
@@ -184,7 +180,7 @@ public final class ExplainCommand implements Callable<Integer> {
                     "the world has no entity " + about + ", so it is in no neighborhood; see 'hereabouts world list'");
         }
         if (explained.subscriptions().isEmpty()) {
-            lines.add("client " + client + " has no subscription that publications may reach:"
+            lines.add("client " + client + " has no subscription that a publication can reach:"
                     + " it is not connected, its session has ended, or its SUBSCRIBE was refused");
         }
         for (Path path : explained.subscriptions()) {
