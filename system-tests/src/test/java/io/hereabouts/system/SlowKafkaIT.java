@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -179,6 +180,7 @@ class SlowKafkaIT {
         assertThat(once.join()).as("QoS 2 is written however long it takes").isEqualTo(Ack.SUCCESS);
         // that Kafka took something at last does not make it fast
         assertRefused(subscriber, "refused too");
+        assertPlainMqttWorks();
 
         int acknowledged = subscriber.acknowledged();
         fixture.proxy().restore();
@@ -213,6 +215,7 @@ class SlowKafkaIT {
         await().atMost(SOON).until(() -> NotReady.reasons(health).stream()
                 .anyMatch(reason -> reason.startsWith("edge: Kafka does not answer")));
         assertRefused(subscriber, "refused");
+        assertPlainMqttWorks();
         assertThat(once).as("QoS 2 waits for Kafka").isNotDone();
 
         fixture.proxy().restore();
@@ -228,13 +231,22 @@ class SlowKafkaIT {
         Ack ack = subscriber.publish(client, name).join();
         assertThat(ack.code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(ack.reason()).contains("Kafka does not answer");
-        assertThat(client.publishAsync("plain", 1, "without entity").join().code())
-                .isEqualTo(QUOTA_EXCEEDED);
+        assertThat(client.publishAsync("plain", 1, "x").join().code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(client.isConnected()).as("refused by a PUBACK").isTrue();
         double before = dropped("refused");
         var unused = subscriber.publish(client, name, 0, 100);
         await().until(() -> dropped("refused") == before + 1);
         assertThat(NotReady.reasons(health)).anyMatch(reason -> reason.startsWith("edge: Kafka does not answer"));
+    }
+
+    private void assertPlainMqttWorks() {
+        List<String> received = new CopyOnWriteArrayList<>();
+        MqttTestClient plain = started.add(MqttTestClient.connected(
+                fixture.port(), "plain", p -> received.add(p.getTopic().toString())));
+        assertThat(plain.subscribeAsync("plain/#", 1).join()).isEqualTo(Ack.granted(1));
+        assertThat(plain.publishAsync("plain/x", 1, "plain").join()).isEqualTo(Ack.SUCCESS);
+        await().untilAsserted(() -> assertThat(received).containsExactly("plain/x"));
+        plain.close();
     }
 
     private double dropped(String reason) {
