@@ -3,6 +3,7 @@ package io.hereabouts.bridge;
 import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.cluster.ClusterMember;
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.delivery.ControlRecords;
 import io.hereabouts.bridge.delivery.DeliveryConsumer;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.FanOut;
@@ -99,13 +100,13 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 broker.statuses(),
                 generations));
         store.withdrawStale();
-        consumer.follow(new DeliveryConsumer.Targets(
-                dispatcher,
+        var control = new ControlRecords(
                 subscriptions,
                 broker.subscribing(),
                 broker.statuses(),
-                broker.sessions()::interestsChanged,
-                shared::capacity));
+                runtime.metrics(),
+                broker.sessions()::interestsChanged);
+        consumer.follow(dispatcher, control, shared::capacity);
         retained.start(dispatcher::position);
         this.runtime = runtime;
         this.clients = broker.clients();

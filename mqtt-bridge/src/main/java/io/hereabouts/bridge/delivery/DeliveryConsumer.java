@@ -1,29 +1,16 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.bridge.subscription.Subscriptions;
-import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.avro.Delivery;
-import io.hereabouts.schemas.avro.FilterPosition;
-import io.hereabouts.schemas.avro.NeighborhoodStatus;
-import io.hereabouts.schemas.avro.Resolved;
-import io.hereabouts.schemas.descriptor.AreaCodec;
-import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +22,6 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,34 +34,6 @@ public final class DeliveryConsumer {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryConsumer.class);
     private static final Duration POLL = Duration.ofMillis(500);
     private static final int BATCH_RECORDS = 500;
-
-    /**
-     * Where the records go, on the edge's thread.
-     *
-     * @param interestsChanged run when interests may have become active
-     * @param capacity completes when the edge can take more
-     */
-    public record Targets(
-            DeliveryDispatcher dispatcher,
-            Subscriptions subscriptions,
-            SubscriptionService subscribing,
-            StatusTopics statuses,
-            Runnable interestsChanged,
-            Supplier<CompletableFuture<Void>> capacity) {}
-
-    /** A record other than a delivery, and the area in it: that is indexed here, and not on the edge's thread. */
-    private record Answer(SpecificRecord record, @Nullable Area area) {
-        static Answer of(SpecificRecord record) throws UndecodableException {
-            ByteBuffer area = record instanceof Resolved resolved
-                    ? resolved.getArea()
-                    : record instanceof NeighborhoodStatus status ? status.getArea() : null;
-            try {
-                return new Answer(record, area == null ? null : AreaCodec.read(area));
-            } catch (IllegalArgumentException e) {
-                throw new UndecodableException("area: " + e.getMessage());
-            }
-        }
-    }
 
     private final EdgeRuntime runtime;
     private final TopicReader reader;
@@ -111,28 +69,35 @@ public final class DeliveryConsumer {
         return start;
     }
 
-    /** Consumes from when the broker listens until before it stops. */
-    public void follow(Targets targets) {
-        runtime.followAfterStart(new TopicFollower(reader, () -> poll(targets)));
+    /**
+     * Consumes while the edge accepts connections.
+     *
+     * @param capacity called on the edge loop after each batch; the next batch waits until its result completes
+     */
+    public void follow(
+            DeliveryDispatcher dispatcher, ControlRecords control, Supplier<CompletableFuture<Void>> capacity) {
+        runtime.followAfterStart(new TopicFollower(reader, () -> poll(dispatcher, control, capacity)));
     }
 
-    private void poll(Targets to) throws InterruptedException {
+    private void poll(DeliveryDispatcher dispatcher, ControlRecords control, Supplier<CompletableFuture<Void>> capacity)
+            throws InterruptedException {
         try {
             List<Object> batch = new ArrayList<>();
             reader.poll(POLL).forEach(record -> decode(record, batch));
             long next = reader.consumer().position(partition);
             if (next != submitted) {
-                submit(next, to, () -> process(batch, next, to));
+                submit(next, capacity, () -> process(batch, next, dispatcher, control));
             }
         } catch (OffsetOutOfRangeException e) {
             LOG.warn("Deliveries were lost: {}", e.getMessage());
             reader.seekToBeginning(List.of(partition));
             long first = reader.consumer().position(partition);
-            submit(first, to, () -> to.dispatcher().gap(first));
+            submit(first, capacity, () -> dispatcher.gap(first));
         }
     }
 
-    private void submit(long next, Targets to, Runnable task) throws InterruptedException {
+    private void submit(long next, Supplier<CompletableFuture<Void>> capacity, Runnable task)
+            throws InterruptedException {
         try {
             lastBatch.get();
         } catch (ExecutionException e) {
@@ -142,7 +107,7 @@ public final class DeliveryConsumer {
         submitted = next;
         lastBatch = runtime.loop().compose(() -> {
             task.run();
-            return to.capacity().get();
+            return capacity.get();
         });
     }
 
@@ -151,7 +116,9 @@ public final class DeliveryConsumer {
             if (record.value() != null) {
                 SpecificRecord value = Framing.decode(record.value());
                 batch.add(
-                        value instanceof Delivery delivery ? Routed.of(partition, record, delivery) : Answer.of(value));
+                        value instanceof Delivery delivery
+                                ? Routed.of(partition, record, delivery)
+                                : ControlRecords.Decoded.of(value));
             }
         } catch (UndecodableException e) {
             runtime.metrics().ignored("undecodable");
@@ -159,63 +126,23 @@ public final class DeliveryConsumer {
         }
     }
 
-    private void process(List<Object> batch, long next, Targets to) {
+    private void process(List<Object> batch, long next, DeliveryDispatcher dispatcher, ControlRecords control) {
         long now = runtime.now();
-        boolean answered = false;
+        boolean hadControlRecords = false;
         for (Object record : batch) {
             try {
                 if (record instanceof Routed routed) {
-                    to.dispatcher().dispatch(routed, now);
+                    dispatcher.dispatch(routed, now);
                 } else {
-                    answered = true;
-                    answer((Answer) record, to);
+                    hadControlRecords = true;
+                    control.apply((ControlRecords.Decoded) record);
                 }
             } catch (UndecodableException e) {
                 runtime.metrics().ignored("undecodable");
                 LOG.warn("Skipping a record before offset {}: {}", next, e.getMessage());
             }
         }
-        to.dispatcher().dispatchedUpTo(next);
-        // a delivery of a new router activates interests, too
-        to.subscriptions().appliedMoved();
-        if (answered) {
-            to.interestsChanged().run();
-        }
-    }
-
-    private void answer(Answer answer, Targets to) throws UndecodableException {
-        SpecificRecord record = answer.record();
-        if (record instanceof Applied applied) {
-            if (!to.subscriptions()
-                    .applied(
-                            applied.getGeneration(), applied.getPartition(), applied.getOwner(), applied.getOffset())) {
-                runtime.metrics().ignored("fenced_owner");
-            }
-        } else if (record instanceof Resolved resolved) {
-            to.statuses().resolved(resolved);
-            NeighborhoodId asked = to.subscriptions().requested(resolved.getRequestId());
-            if (asked != null && resolved.getReasonCode() == ReasonCode.SUCCESS.code()) {
-                to.subscribing().resolved(asked, answer.area());
-            }
-            Map<Integer, Long> positions = new HashMap<>();
-            for (FilterPosition position : resolved.getPositions()) {
-                positions.merge(position.getPartition(), position.getOffset(), Math::max);
-            }
-            to.subscriptions()
-                    .resolved(
-                            resolved.getRequestId(),
-                            resolved.getGeneration(),
-                            ReasonCode.of(resolved.getReasonCode()),
-                            resolved.getReasonString(),
-                            positions);
-        } else if (record instanceof NeighborhoodStatus changed) {
-            to.statuses().changed(changed);
-            if (changed.getFailure().isEmpty()) {
-                to.subscribing().resolved(NeighborhoodId.of(changed.getNeighborhood()), answer.area());
-            }
-        } else {
-            throw new UndecodableException(
-                    "unexpected record type for an edge: " + record.getClass().getSimpleName());
-        }
+        dispatcher.dispatchedUpTo(next);
+        control.endBatch(hadControlRecords);
     }
 }
