@@ -66,6 +66,17 @@ public final class Envelopes {
                 ByteBuffer.wrap(publish.getPayloadAsBytes()));
     }
 
+    /** The number of lost messages that the edge reports with this message; 0 if it reports none. */
+    public static long messagesLost(Mqtt5Publish publish, UserPropertyNames names) {
+        return publish.getUserProperties().asList().stream()
+                .filter(property -> property.getName().toString().equals(names.messagesLost()))
+                .map(property -> property.getValue().toString())
+                // Another broker would pass on whatever a publisher has sent.
+                .filter(value -> value.matches("\\d{1,18}"))
+                .mapToLong(Long::parseLong)
+                .sum();
+    }
+
     /** One line of JSON. Absent fields are left out; a payload that is not UTF-8 goes to {@code payloadBase64}. */
     public static String json(Envelope envelope) {
         ObjectNode node = JsonNodeFactory.instance

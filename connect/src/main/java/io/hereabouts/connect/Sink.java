@@ -28,6 +28,8 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the messages of a {@link SinkSession} to a user's Kafka topic, and acknowledges each to the edge when Kafka
@@ -35,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sink implements Connector {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Sink.class);
     private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
+    private static final Duration WARNING_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Its thread ends when idle. It is never shut down: the MQTT client may use it after a disconnect. */
@@ -48,8 +52,10 @@ final class Sink implements Connector {
     private final Producer<byte[], byte[]> producer;
     private final DeadLetterWriter deadLetters;
     private final Counter written;
+    private final Counter lost;
     private final SinkSession session;
 
+    private long nextWarningNanos = System.nanoTime();
     private volatile long progressNanos;
     private volatile boolean closing;
 
@@ -64,6 +70,7 @@ final class Sink implements Connector {
         this.deadLetters = new DeadLetterWriter(
                 producer, topics.deadLetters(), metrics, "hereabouts.sink.dead.letters", List.of("loop", "too_long"));
         this.written = metrics.counter("hereabouts.sink.written");
+        this.lost = metrics.counter("hereabouts.sink.messages.lost");
         metrics.gauge("hereabouts.sink.in.flight", inFlight);
         this.session = new SinkSession(
                 config.id(),
@@ -105,6 +112,7 @@ final class Sink implements Connector {
         if (closing || end.isDone()) {
             return;
         }
+        countLosses(Envelopes.messagesLost(publish, records.names()));
         if (inFlight.get() == 0) {
             progressNanos = System.nanoTime();
         }
@@ -122,6 +130,22 @@ final class Sink implements Connector {
             var unused = producer.send(record, (metadata, error) -> sent(publish, record, error));
         } catch (RuntimeException e) {
             fail(e);
+        }
+    }
+
+    /** A queue that keeps overflowing reports a loss with each message, so the warning is not repeated each time. */
+    private void countLosses(long count) {
+        if (count == 0) {
+            return;
+        }
+        lost.increment((double) count);
+        if (System.nanoTime() - nextWarningNanos >= 0) {
+            nextWarningNanos = System.nanoTime() + WARNING_INTERVAL.toNanos();
+            LOG.warn(
+                    "Messages are missing in Kafka topic {}: session {} has lost {} so far; the edge's log says why",
+                    records.target().name(),
+                    session.clientId(),
+                    (long) lost.count());
         }
     }
 

@@ -108,6 +108,7 @@ final class SinkSession implements AutoCloseable {
                 .sessionExpiryInterval(EXPIRY.toSeconds())
                 .userProperties()
                 .add(names.eventTime(), EventTimeProperty.ALWAYS)
+                .add(names.upgradeQos(), "true")
                 .applyUserProperties()
                 .build();
     }

@@ -239,7 +239,7 @@ class DeliveryIT {
     }
 
     @Test
-    void shouldQueueABurstOfPlainMessagesInMemory() {
+    void shouldQueueABurstOfPlainMessages() {
         Edge edge = stack.edge("e");
         offlineSubscriber(edge);
 
@@ -252,7 +252,7 @@ class DeliveryIT {
     }
 
     @Test
-    void shouldCountAndLogThePlainMessagesThatHiveMqDiscards() {
+    void shouldCountAndLogTheDropsOfAFullQueueAndTellTheClient() {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         Logger logger = (Logger) LoggerFactory.getLogger("io.hereabouts.bridge.delivery");
@@ -264,9 +264,16 @@ class DeliveryIT {
             publishPlain(stack.client(edge, "p"), 100);
 
             await().untilAsserted(() -> assertThat(
-                            stack.count("hereabouts.edge.dropped", "reason", "broker_queue", "qos", "1"))
+                            stack.count("hereabouts.edge.dropped", "reason", "client_queue_full", "qos", "1"))
                     .isEqualTo(90));
             assertThat(log.list).singleElement().asString().contains("WARN", "reader", "queue is full");
+            try (MqttTestClient reader = MqttTestClient.create(edge.port(), "reader")) {
+                reader.resumeSession(0);
+                await().until(() -> reader.received().size() == 10);
+                assertThat(reader.received())
+                        .flatMap(each -> propertyValues(each, "messages-lost"))
+                        .containsExactly("90");
+            }
         } finally {
             logger.detachAppender(log);
         }
@@ -284,7 +291,7 @@ class DeliveryIT {
         publisher.publish("t", QOS_1, "x".repeat(1_000));
         publisher.publish("t", QOS_1, "x".repeat(1_000), "entity", "x");
         publisher.publish("t", QOS_1, "small", "entity", "x");
-        await().until(() -> witness.payloads().contains("small"));
+        await().until(() -> witness.received().size() == 3);
 
         try (MqttTestClient reader = MqttTestClient.create(edge.port(), "reader")) {
             reader.blocking()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,6 +41,8 @@ class QueueStrategyIT {
                 again.resumeSession(0);
                 await().until(() -> stack.count("hereabouts.edge.delivered") == QUEUE);
                 assertThat(again.payloads()).isEqualTo(discardOldest ? numbers(SENT - QUEUE, SENT) : numbers(0, QUEUE));
+                assertThat(MqttPackets.propertyValues(again.received().element(), "messages-lost"))
+                        .containsExactly(String.valueOf(SENT - QUEUE));
                 publisher.publish("t", MqttQos.AT_LEAST_ONCE, "fits again", "entity", "a1");
                 await().until(() -> again.payloads().contains("fits again"));
             }

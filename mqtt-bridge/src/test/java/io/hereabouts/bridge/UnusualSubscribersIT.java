@@ -10,14 +10,12 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,9 +34,9 @@ class UnusualSubscribersIT {
     private MqttTestClient publisher;
 
     @BeforeEach
-    void start(@TempDir Path directory) {
+    void start() {
         stack.pipeline().define(EdgeStack.neighborhood(ZONE), "x");
-        edge = stack.persistentEdge(directory);
+        edge = stack.edge("e");
         publisher = stack.client(edge, "publisher");
     }
 
@@ -140,7 +138,7 @@ class UnusualSubscribersIT {
     }
 
     @Test
-    void shouldKeepMoreOfQos0ForASlowClientThanHiveMqWould() {
+    void shouldKeepMegabytesOfQos0ForASlowClient() {
         try (MqttTestClient reader = holdingUpItsQueue()) {
             for (int i = 0; i < 40; i++) {
                 publisher.publish("t", MqttQos.AT_MOST_ONCE, "x".repeat(200_000), "entity", "x");

@@ -313,19 +313,19 @@ class SharedSubscriptionIT {
     }
 
     @Test
-    void shouldNotDeliverAboveTheQosThatHivemqGrantsAPlainGroup() {
-        MqttTestClient subscriber = member(stack.east, "downgraded", 0).client;
-        assertThat(subscriber.subscribeAsync("$share/g/downgraded", 2).join()).isEqualTo(Ack.granted(1));
+    void shouldDeliverAtQos2ToAPlainGroup() {
+        MqttTestClient subscriber = member(stack.east, "exactly-once", 0).client;
+        assertThat(subscriber.subscribeAsync("$share/g/exactly-once", 2).join()).isEqualTo(Ack.granted(2));
 
-        publisher.publish("downgraded", MqttQos.EXACTLY_ONCE, "0", "entity", ENTITIES.get(0));
+        publisher.publish("exactly-once", MqttQos.EXACTLY_ONCE, "0", "entity", ENTITIES.get(0));
 
         await().untilAsserted(() -> assertThat(subscriber.received())
                 .singleElement()
-                .matches(each -> each.getQos() == MqttQos.AT_LEAST_ONCE));
+                .matches(each -> each.getQos() == MqttQos.EXACTLY_ONCE));
     }
 
     @Test
-    void shouldLetHivemqShareWhatIsPlain() {
+    void shouldSharePlainMessagesAmongTheMembersOfAnEdge() {
         GroupMember one = member(stack.west, "plain-1", 0);
         GroupMember two = member(stack.west, "plain-2", 0);
         for (GroupMember each : List.of(one, two)) {

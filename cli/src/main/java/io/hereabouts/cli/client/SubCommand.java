@@ -1,6 +1,7 @@
 package io.hereabouts.cli.client;
 
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
 import com.hivemq.client.mqtt.lifecycle.MqttDisconnectSource;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
@@ -164,6 +165,13 @@ public final class SubCommand implements Callable<Integer> {
         synchronized (out) {
             if (count > 0 && received.get() >= count) {
                 return;
+            }
+            long lost = Envelopes.messagesLost(publish, names);
+            if (lost > 0) {
+                PrintWriter err = spec.commandLine().getErr();
+                err.println("warning: this session has lost " + lost + (lost == 1 ? " message" : " messages")
+                        + (publish.getQos() == MqttQos.AT_MOST_ONCE ? "; the queue for -q 1 is longer" : ""));
+                err.flush();
             }
             out.println(
                     json ? Envelopes.json(Envelopes.of(publish, names)) : PublishFormat.text(publish, verbose, names));

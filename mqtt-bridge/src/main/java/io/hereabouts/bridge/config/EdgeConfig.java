@@ -33,9 +33,6 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
 
     private static final int MIN_PACKET = 1_024;
 
-    /** A commit writes the whole queue of a session that has moved, about ten bytes for each copy. */
-    private static final int MAX_QUEUE = 1_000_000;
-
     private static final int MAX_WINDOW = 16_384;
 
     private static final Duration ADOPT_AFTER = Duration.ofMinutes(5);
@@ -140,7 +137,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         positive(problems, "heartbeat", timing.heartbeat());
         positive(problems, "reconcile", timing.reconcile());
         between(problems, "window", queues.window(), 1, MAX_WINDOW);
-        between(problems, "edge.queue-messages", queues.messages(), 1, MAX_QUEUE);
+        atLeast(problems, "edge.queue-messages", queues.messages(), 1);
         atLeast(problems, "edge.queue-bytes", queues.bytes(), 0);
         atLeast(problems, "edge.buffer-bytes", queues.bufferBytes(), 0);
         atLeast(problems, "qos0Bytes", publish.qos0Bytes(), 1);
@@ -196,7 +193,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
                 // in time before a resolver removes the silent edge
                 .adoptAfter(Collections.min(
                         List.of(ADOPT_AFTER, settings.edge().expiry().dividedBy(2))))
-                .queueMessages(settings.edge().queueMessages())
+                .queueMessages(settings.edge().queueMessages().orElse(Integer.MAX_VALUE))
                 .queueBytes(settings.edge().queueBytes())
                 .bufferBytes(settings.edge().bufferBytes())
                 .discardOldest(settings.edge().queueStrategy() == StackSettings.QueueStrategy.DISCARD_OLDEST)
@@ -261,7 +258,7 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         private Duration reconcile = Duration.ofSeconds(25);
         private Duration adoptAfter = ADOPT_AFTER;
         private int window = 1_000;
-        private int queueMessages = 100_000;
+        private int queueMessages = Integer.MAX_VALUE;
         private long queueBytes = 64L << 20;
         private long bufferBytes = 256L << 20;
         private boolean discardOldest;

@@ -144,11 +144,13 @@ public final class Connections {
         var identity = new ClientConnection.Identity(owner, client.storedAdmission());
         boolean wantsEventTimes =
                 packet.properties().values(config.names().eventTime()).contains(EventTimeProperty.ALWAYS);
+        boolean upgradesQos =
+                packet.properties().values(config.names().upgradeQos()).contains("true");
         return new Connection(
                 client,
                 transport,
                 new ClientConnection.Request(client.id(), packet.cleanStart(), packet.expirySeconds(), identity, will),
-                new Link.Options(packet.receiveMaximum(), packet.maxPacketBytes(), wantsEventTimes),
+                new Link.Options(packet.receiveMaximum(), packet.maxPacketBytes(), wantsEventTimes, upgradesQos),
                 this::open,
                 (sessionPresent, received) -> accept(client, transport, location, sessionPresent, received),
                 sessions,

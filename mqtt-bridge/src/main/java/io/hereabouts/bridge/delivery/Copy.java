@@ -40,6 +40,9 @@ final class Copy {
     /** Whether that packet waits until the session is stored. */
     boolean storing;
 
+    /** The number of lost messages that this copy's PUBLISH reports, until the client acknowledges that packet. */
+    long reportedLost;
+
     Copy(RecordRef ref, Recipient recipient, int round) {
         this.ref = ref;
         this.recipient = recipient;

@@ -87,6 +87,27 @@ final class CopyQueue {
         return front.remove();
     }
 
+    /** Empties the queue, and returns its copies in order, in a new list. */
+    List<Page> removeAll() {
+        List<Page> removed = new ArrayList<>(pages);
+        if (size > 0) {
+            removed.add(0, Page.of(front));
+            removed.add(Page.of(back));
+        }
+        firstPage += pages.size();
+        front.clear();
+        pages.clear();
+        back.clear();
+        pageBytes = 0;
+        size = 0;
+        return removed;
+    }
+
+    /** Whether a page has to be decoded after the next copy. */
+    boolean isAtEndOfPage() {
+        return front.size() == 1 && !pages.isEmpty();
+    }
+
     int size() {
         return size;
     }

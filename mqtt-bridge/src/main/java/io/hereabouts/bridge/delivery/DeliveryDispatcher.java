@@ -144,7 +144,10 @@ public final class DeliveryDispatcher {
     /** Kafka has deleted records before they were read; the consumer goes on at this offset. */
     void gap(long offset) {
         outboxes.metrics.dropped(DropReason.RETENTION, 1);
-        if (offset < position.offset()) {
+        boolean wasRecreated = offset < position.offset();
+        outboxes.reportGap(outbox -> (wasRecreated || outbox.progress.offset < offset)
+                && subscriptions.table().countOf(outbox.client) > 0);
+        if (wasRecreated) {
             startOffset = 0;
             outboxes.rewind(position.edge());
         }

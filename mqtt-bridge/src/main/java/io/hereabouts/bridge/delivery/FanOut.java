@@ -35,6 +35,9 @@ public final class FanOut {
     final Events events;
     final SessionTable sessions;
 
+    /** The clients whose sessions treat publications of QoS 0 as if they had QoS 1. */
+    private final Set<String> upgrading = new HashSet<>();
+
     private final SubscriptionTable table;
     private final EdgeMetrics metrics;
     private final ExactTests tests;
@@ -80,13 +83,14 @@ public final class FanOut {
                 }
             });
             if (!members.isEmpty()) {
-                recipients.add(Recipients.of(ofChosenMember(members, message), publication.getQos()));
+                List<Subscription> chosen = ofChosenMember(members, message);
+                recipients.add(Recipients.of(chosen, qosFor(chosen.get(0).client(), message)));
             }
         }
         Map<String, Recipients> overlapping = new LinkedHashMap<>();
         for (Subscription subscription : unshared) {
             if ((unshared.size() == 1 && detected.isEmpty()) || table.countOf(subscription.client()) == 1) {
-                recipients.add(Recipients.of(subscription, publication.getQos()));
+                recipients.add(Recipients.of(subscription, qosFor(subscription.client(), message)));
             } else {
                 overlapping
                         .computeIfAbsent(subscription.client(), client -> new Recipients())
@@ -101,8 +105,21 @@ public final class FanOut {
                         .detected(event);
             }
         }
-        overlapping.values().forEach(ofClient -> ofClient.addTo(recipients, publication.getQos()));
+        overlapping.forEach((client, matches) -> matches.addTo(recipients, qosFor(client, message)));
         return recipients;
+    }
+
+    void setUpgradesQos(String client, boolean upgrades) {
+        if (upgrades) {
+            upgrading.add(client);
+        } else {
+            upgrading.remove(client);
+        }
+    }
+
+    private int qosFor(String client, Message message) {
+        int published = message.publication().getQos();
+        return published == 0 && upgrading.contains(client) ? 1 : published;
     }
 
     /**
@@ -172,7 +189,7 @@ public final class FanOut {
     /** The recipient of a retained publication in the subscription's neighborhood; empty if it does not match. */
     public Optional<Recipient> retained(Subscription subscription, Message message) {
         return !subscription.constraint().isSuspended() && matches(subscription, message)
-                ? Optional.of(Recipients.of(subscription, message.publication().getQos(), RetainFlag.RETAINED))
+                ? Optional.of(Recipients.of(subscription, qosFor(subscription.client(), message), RetainFlag.RETAINED))
                 : Optional.empty();
     }
 

@@ -15,8 +15,9 @@ public interface Link {
      * @param receiveMaximum the client's Receive Maximum, 1 to 65,535
      * @param maxPacketBytes the client's Maximum Packet Size
      * @param wantsEventTimes whether every publication gets the user property {@code event-time}
+     * @param upgradesQos whether the session treats publications of QoS 0 as if they had QoS 1
      */
-    record Options(int receiveMaximum, long maxPacketBytes, boolean wantsEventTimes) {}
+    record Options(int receiveMaximum, long maxPacketBytes, boolean wantsEventTimes, boolean upgradesQos) {}
 
     Options options();
 

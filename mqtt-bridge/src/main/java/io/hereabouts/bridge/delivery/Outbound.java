@@ -21,6 +21,7 @@ public sealed interface Outbound {
      *
      * @param duplicate its DUP flag
      * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE}
+     * @param lost the value of the user property {@code messages-lost}; 0 omits the property
      */
     record Publish(
             Recipient recipient,
@@ -28,8 +29,24 @@ public sealed interface Outbound {
             int packetId,
             boolean duplicate,
             long expiresAt,
-            UserPropertyNames names)
+            UserPropertyNames names,
+            long lost)
             implements Outbound {
+
+        /** Creates a PUBLISH that reports no lost messages. */
+        public Publish(
+                Recipient recipient,
+                Message message,
+                int packetId,
+                boolean duplicate,
+                long expiresAt,
+                UserPropertyNames names) {
+            this(recipient, message, packetId, duplicate, expiresAt, names, 0);
+        }
+
+        Publish withLost(long count) {
+            return new Publish(recipient, message, packetId, duplicate, expiresAt, names, count);
+        }
 
         /** Its RETAIN flag (MQTT 5.0 §3.3.1.3). */
         public boolean retain() {
@@ -49,7 +66,13 @@ public sealed interface Outbound {
         public void forEachUserProperty(BiConsumer<String, String> each) {
             Publication publication = message.publication();
             for (UserProperty property : publication.getUserProperties()) {
-                each.accept(property.getName(), property.getValue());
+                // Edges strip this name from a PUBLISH, but a publication may have been written straight to Kafka.
+                if (!property.getName().equals(names.messagesLost())) {
+                    each.accept(property.getName(), property.getValue());
+                }
+            }
+            if (lost > 0) {
+                each.accept(names.messagesLost(), Long.toString(lost));
             }
             if (message.hasEntity()) {
                 each.accept(names.entity(), message.key());

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,18 @@ public final class Outbox {
     /** Whether what a cursor says about its copies and progress is out of date, other than by new copies. */
     boolean changed;
 
+    /** See {@link Link.Options#upgradesQos}. The last connection's choice also applies while the client is offline. */
+    boolean upgradesQos;
+
+    /** The length of the queue by which {@link LongestQueues} has sorted this outbox. */
+    int roundedLength;
+
+    /** The number of lost messages whose report the client has not acknowledged. */
+    long lost;
+
+    /** The part of {@link #lost} that unacknowledged PUBLISH packets already report. */
+    private long lostInFlight;
+
     private final Outboxes all;
     private final Deque<Copy> qos0 = new ArrayDeque<>(2);
     private @Nullable Connection connection;
@@ -82,6 +95,11 @@ public final class Outbox {
             this.link = link;
             this.window = Math.min(link.options().receiveMaximum(), maxWindow);
         }
+
+        boolean accepts(Outbound.Publish packet) {
+            long limit = link.options().maxPacketBytes();
+            return limit >= PacketSize.MAX || PacketSize.of(packet) <= limit;
+        }
     }
 
     Outbox(String client, Progress progress, Outboxes all) {
@@ -102,6 +120,14 @@ public final class Outbox {
         opened.mayBeSlow = isEmpty();
         connection = opened;
         storage = persistent;
+        if (upgradesQos != link.options().upgradesQos()) {
+            upgradesQos = link.options().upgradesQos();
+            all.fanOut.setUpgradesQos(client, upgradesQos);
+            if (persistent != null) {
+                // Nothing else may cause a write, and the choice has to survive a crash.
+                persistent.whenStored(() -> {});
+            }
+        }
         window.scheduleAll();
         pumpAndFlush(now);
     }
@@ -124,7 +150,7 @@ public final class Outbox {
     void offer(Copy copy, Message message, long now) {
         if (copy.recipient.qos() == 0) {
             offerQos0(copy, message);
-        } else if (hasSpaceInQueue(copy, now)) {
+        } else if (makeSpaceFor(copy, now)) {
             long bytes = loadedBytes + copy.ref.loadedBytes();
             boolean fits = loadedBytes == 0 || bytes <= Math.min(MAX_LOADED_BYTES, all.payloads.available(user));
             if (connection != null && fits && waiting.hasSpaceInFront()) {
@@ -161,26 +187,56 @@ public final class Outbox {
         return copy;
     }
 
-    /** Drops the oldest copy if it is of no use any more or the strategy says so, or else the new one. */
-    private boolean hasSpaceInQueue(Copy copy, long now) {
+    /** Enforces the limits on length and memory. Returns false if the new copy itself was dropped. */
+    private boolean makeSpaceFor(Copy copy, long now) {
         Copy oldest = waiting.peek();
-        if (oldest == null
-                || (waiting.size() + window.size() < all.limits.messages()
-                        && queueBytes <= all.queues.available(user))) {
+        if (oldest == null || (waiting.size() + window.size() < all.limits.messages() && findMemory(now))) {
             return true;
         }
-        if (oldest.ref.expiresAt() <= now) {
-            drop(waiting.remove(), DropReason.EXPIRED);
-        } else if (now - oldest.ref.appendedAt() > all.retentionMillis) {
-            drop(waiting.remove(), DropReason.RETENTION);
-        } else if (all.limits.discardsOldest()) {
-            finish(waiting.remove());
-            overflowed(oldest);
-        } else {
-            overflowed(copy);
-            return false;
+        if (all.limits.discardsOldest() || whyUndeliverable(oldest, now) != null) {
+            dropOldest(now);
+            return true;
+        }
+        overflowed(copy);
+        return false;
+    }
+
+    /**
+     * Returns whether there is memory for one more copy. If the user's share is used up, the user's longest queue frees
+     * the memory of one copy, which takes at most about a page of drops. Fails if no queue is longer than this one.
+     */
+    private boolean findMemory(long now) {
+        account();
+        long goal = Math.min(0, all.queues.available(user)) + CopyQueue.COPY_BYTES;
+        while (all.queues.available(user) < goal) {
+            Outbox longest = all.longestQueues.longerThan(this);
+            if (longest == null) {
+                return false;
+            }
+            longest.dropOldest(now);
+            // Decoding the next page takes memory, which further drops of this loop have to pay for.
+            longest.waiting.peek();
+            longest.account();
         }
         return true;
+    }
+
+    private void dropOldest(long now) {
+        Copy oldest = Objects.requireNonNull(waiting.peek());
+        finish(waiting.remove());
+        DropReason reason = whyUndeliverable(oldest, now);
+        if (reason == null) {
+            overflowed(oldest);
+        } else {
+            all.dropped(oldest, reason);
+        }
+    }
+
+    private @Nullable DropReason whyUndeliverable(Copy copy, long now) {
+        if (copy.ref.expiresAt() <= now) {
+            return DropReason.EXPIRED;
+        }
+        return now - copy.ref.appendedAt() > all.retentionMillis ? DropReason.RETENTION : null;
     }
 
     private void overflowed(Copy dropped) {
@@ -211,6 +267,7 @@ public final class Outbox {
         if (copy.state == Copy.State.SENT) {
             all.metrics.delivered(copy.recipient.qos());
         }
+        confirmLossReport(copy);
         if (kind == Acknowledgement.Kind.RECEIVED) {
             release(copy);
         } else {
@@ -258,6 +315,7 @@ public final class Outbox {
             all.queues.add(user, waiting.bytes() - queueBytes);
             queueBytes = waiting.bytes();
         }
+        all.longestQueues.update(this);
     }
 
     private boolean sendQos0(Connection to, long now) {
@@ -268,6 +326,7 @@ public final class Outbox {
         DropReason failure = send(to, copy, now);
         if (failure == null) {
             all.metrics.delivered(0);
+            confirmLossReport(copy);
         } else {
             all.dropped(copy, failure);
         }
@@ -280,7 +339,9 @@ public final class Outbox {
         if (copy == null || window.size() >= to.window) {
             return false;
         }
-        if (copy.ref.expiresAt() <= now) {
+        // The last copy of a page is loaded even if it has expired. Other tasks run during that read, so millions of
+        // expired copies do not block the edge loop.
+        if (copy.ref.expiresAt() <= now && !(waiting.isAtEndOfPage() && copy.needsLoading())) {
             drop(waiting.remove(), DropReason.EXPIRED);
         } else if (copy.needsLoading()) {
             // payloads would pile up in the window while its next packet waits for storage
@@ -317,7 +378,10 @@ public final class Outbox {
         if (failure == null) {
             copy.state = Copy.State.SENT;
             unload(copy);
-        } else if (copy.state == Copy.State.SENT && copy.recipient.qos() == 2) {
+            return true;
+        }
+        withdrawLossReport(copy);
+        if (copy.state == Copy.State.SENT && copy.recipient.qos() == 2) {
             // the client may have it, and would take the next one with its packet id for a duplicate
             all.dropped(copy, failure);
             release(copy);
@@ -352,15 +416,39 @@ public final class Outbox {
                 duplicate,
                 copy.ref.expiresAt(),
                 all.names);
-        if (to.link.options().maxPacketBytes() < PacketSize.MAX
-                && PacketSize.of(packet) > to.link.options().maxPacketBytes()) {
+        if (!to.accepts(packet)) {
             return DropReason.PACKET_TOO_LARGE;
         }
-        write(to, packet);
+        write(to, lost == 0 ? packet : addLossReport(to, copy, packet));
         to.unwrittenBytes += copy.ref.loadedBytes();
         to.unreportedBytes += copy.ref.loadedBytes();
         all.sent(packet, now);
         return null;
+    }
+
+    /** Adds the number of lost messages to the packet. If the packet would become too large, a later one reports it. */
+    private Outbound.Publish addLossReport(Connection to, Copy copy, Outbound.Publish packet) {
+        // A client may discard a duplicate of QoS 2 unread, so such a packet reports nothing new.
+        boolean mayBeDiscarded = packet.duplicate() && copy.recipient.qos() == 2;
+        Outbound.Publish reporting = packet.withLost(copy.reportedLost + (mayBeDiscarded ? 0 : lost - lostInFlight));
+        withdrawLossReport(copy);
+        if (!to.accepts(reporting)) {
+            return packet;
+        }
+        copy.reportedLost = reporting.lost();
+        lostInFlight += copy.reportedLost;
+        return reporting;
+    }
+
+    private void confirmLossReport(Copy copy) {
+        changed |= copy.reportedLost > 0;
+        lost -= copy.reportedLost;
+        withdrawLossReport(copy);
+    }
+
+    private void withdrawLossReport(Copy copy) {
+        lostInFlight -= copy.reportedLost;
+        copy.reportedLost = 0;
     }
 
     private void write(Connection to, Outbound packet) {
@@ -446,17 +534,29 @@ public final class Outbox {
         changed = true;
     }
 
-    /** Takes out all copies of QoS 1 and 2, in order. */
-    void clear(Consumer<Copy> each) {
+    /**
+     * Removes all copies of QoS 1 and 2. Pages stay encoded, because a queue may have millions of copies.
+     *
+     * @param sentAtQos2 receives the copies of QoS 2 that the client may already have
+     * @return all other copies, in order
+     */
+    List<Page> clear(Consumer<Copy> sentAtQos2) {
         disconnected();
+        List<Copy> inFlight = new ArrayList<>();
         for (Copy copy : List.copyOf(window.copies())) {
             window.remove(copy);
-            each.accept(copy);
+            if (copy.recipient.qos() == 2 && copy.state != Copy.State.ADMITTED) {
+                sentAtQos2.accept(copy);
+            } else {
+                inFlight.add(copy);
+            }
         }
-        while (waiting.peek() != null) {
-            each.accept(waiting.remove());
+        List<Page> pages = waiting.removeAll();
+        if (!inFlight.isEmpty()) {
+            pages.add(0, Page.of(inFlight));
         }
         account();
+        return pages;
     }
 
     /** Whether no copy of QoS 1 or 2 is left. */
@@ -475,7 +575,7 @@ public final class Outbox {
      */
     public boolean isLagging() {
         Copy oldest = window.size() > 0 ? window.copies().iterator().next() : waiting.peek();
-        return isCatchingUp() || detectsEvents() || (oldest != null && oldest.round != all.round);
+        return isCatchingUp() || detectsEvents() || lost > 0 || (oldest != null && oldest.round != all.round);
     }
 
     /** Then it has to be offered all deliveries in one order, whatever their QoS. */

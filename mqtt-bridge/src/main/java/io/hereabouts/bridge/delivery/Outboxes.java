@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,9 @@ public final class Outboxes {
         CompletableFuture<Void> reassign(Recipient left, Message message, Consumer<Recipient> here, long now);
     }
 
+    /** A page of an ended session that has copies for other members of shared subscriptions. */
+    private record OrphanedPage(String client, Page page) {}
+
     final EdgeConfig.Queues limits;
     final long retentionMillis;
     final EdgeMetrics metrics;
@@ -69,6 +73,7 @@ public final class Outboxes {
     final UserPropertyNames names;
     final SharedBudget payloads;
     final SharedBudget queues;
+    final LongestQueues longestQueues = new LongestQueues();
     int round;
 
     private final MessageLoader loader;
@@ -77,6 +82,7 @@ public final class Outboxes {
     private final Set<String> unlisted = new HashSet<>();
     private final List<Outbox> unflushed = new ArrayList<>();
     private final Deque<Copy> orphans = new ArrayDeque<>();
+    private final Deque<OrphanedPage> orphanedPages = new ArrayDeque<>();
     private final LastDrops drops = new LastDrops();
     private final DropLog log = new DropLog();
     private boolean reassigning;
@@ -107,6 +113,7 @@ public final class Outboxes {
     void add(Outbox outbox) {
         byClient.put(outbox.client, outbox);
         outbox.user = fanOut.sessions.userOf(outbox.client);
+        fanOut.setUpgradesQos(outbox.client, outbox.upgradesQos);
         outbox.account();
     }
 
@@ -159,6 +166,16 @@ public final class Outboxes {
                 .forEach(outbox -> outbox.progress.offset = 0);
     }
 
+    /**
+     * Tells subscribers that Kafka has deleted deliveries before the edge read them. Their recipients are unknown, so
+     * the gap counts as one lost message for each session. {@link CatchUp} does the same for the sessions it reads for.
+     */
+    void reportGap(Predicate<Outbox> isAffected) {
+        byClient.values().stream()
+                .filter(outbox -> !outbox.isCatchingUp() && isAffected.test(outbox))
+                .forEach(outbox -> outbox.lost++);
+    }
+
     void flushLater(Outbox outbox) {
         unflushed.add(outbox);
     }
@@ -186,17 +203,11 @@ public final class Outboxes {
 
     /** See {@link DeliveryDispatcher#remove}. */
     Runnable remove(Outbox outbox) {
-        byClient.remove(outbox.client, outbox);
-        List<Copy> shared = new ArrayList<>(0);
-        outbox.clear(copy -> {
-            if (isReassignable(copy)) {
-                shared.add(copy);
-            }
-        });
-        return () -> {
-            shared.forEach(this::orphan);
-            reassign();
-        };
+        forget(outbox);
+        String client = outbox.client;
+        List<Page> pages = outbox.clear(sent -> {});
+        pages.removeIf(page -> !page.hasSharedCopies());
+        return () -> orphan(client, pages);
     }
 
     /**
@@ -204,20 +215,51 @@ public final class Outboxes {
      * group, except those of QoS 2 that it was sent (MQTT 5.0 §4.8.2).
      */
     void end(Outbox outbox) {
-        byClient.remove(outbox.client, outbox);
-        outbox.clear(copy -> {
-            if (isReassignable(copy)) {
-                orphan(copy);
-            } else if (copy.state != Copy.State.RECEIVED) {
-                dropped(copy, DropReason.SESSION_ENDED);
+        forget(outbox);
+        List<Page> pages = outbox.clear(sent -> {
+            if (sent.state != Copy.State.RECEIVED) {
+                dropped(sent, DropReason.SESSION_ENDED);
             }
         });
-        reassign();
+        droppedAtEnd(
+                outbox.client, 1, pages.stream().mapToInt(Page::unsharedQos1).sum());
+        droppedAtEnd(
+                outbox.client, 2, pages.stream().mapToInt(Page::unsharedQos2).sum());
+        pages.removeIf(page -> !page.hasSharedCopies());
+        orphan(outbox.client, pages);
     }
 
-    private static boolean isReassignable(Copy copy) {
-        boolean wasSent = copy.state == Copy.State.SENT || copy.state == Copy.State.RECEIVED;
-        return copy.recipient.group() != null && !(wasSent && copy.recipient.qos() == 2);
+    private void forget(Outbox outbox) {
+        if (byClient.remove(outbox.client, outbox)) {
+            fanOut.setUpgradesQos(outbox.client, false);
+        }
+    }
+
+    private void droppedAtEnd(String client, int qos, int count) {
+        if (count > 0) {
+            drops.dropped(client, new Drop(DropReason.SESSION_ENDED, qos, clock.millis()));
+            metrics.dropped(DropReason.SESSION_ENDED, qos, count);
+        }
+    }
+
+    /** Whether a copy waits for another member. Decodes the next page when it is needed. */
+    private boolean hasOrphan() {
+        if (orphans.isEmpty() && !orphanedPages.isEmpty()) {
+            OrphanedPage next = orphanedPages.remove();
+            queues.add(null, -next.page.framed().length);
+            next.page.copies(next.client).stream()
+                    .filter(copy -> copy.recipient.group() != null)
+                    .forEach(this::orphan);
+        }
+        return !orphans.isEmpty();
+    }
+
+    private void orphan(String client, List<Page> pages) {
+        for (Page page : pages) {
+            orphanedPages.add(new OrphanedPage(client, page));
+            queues.add(null, page.framed().length);
+        }
+        reassign();
     }
 
     private void orphan(Copy copy) {
@@ -227,13 +269,13 @@ public final class Outboxes {
 
     /** A batch at a time, since their payloads have to be loaded. */
     private void reassign() {
-        if (reassigning || orphans.isEmpty()) {
+        if (reassigning || !hasOrphan()) {
             return;
         }
         reassigning = true;
         List<Copy> next = new ArrayList<>();
         for (long bytes = 0;
-                !orphans.isEmpty() && bytes < (4L << 20);
+                hasOrphan() && bytes < (4L << 20);
                 bytes += next.get(next.size() - 1).ref.loadedBytes()) {
             next.add(orphans.remove());
             queues.add(null, -CopyQueue.COPY_BYTES);
@@ -243,7 +285,7 @@ public final class Outboxes {
                 next,
                 (copy, message) -> message.ifPresentOrElse(
                         found -> passed.add(reassign(copy, found, clock.millis())),
-                        () -> dropped(copy, DropReason.RETENTION)),
+                        () -> metrics.dropped(DropReason.RETENTION, copy.recipient.qos())),
                 () -> {
                     flush();
                     EdgeLoop.watch(CompletableFuture.allOf(passed.toArray(CompletableFuture<?>[]::new))
@@ -303,14 +345,23 @@ public final class Outboxes {
         drops.dropped(client, new Drop(reason, qos, clock.millis()));
         switch (reason) {
             case CLIENT_QUEUE_FULL ->
-                discarded(client, qos, reason, "its queue is full; see edge.queue-messages and edge.queue-bytes");
+                discarded(
+                        client,
+                        qos,
+                        reason,
+                        "its queue is full; see edge.buffer-bytes, edge.queue-bytes and edge.queue-messages");
             case PACKET_TOO_LARGE -> discarded(client, qos, reason, "they exceed the client's Maximum Packet Size");
             case RETENTION -> discarded(client, qos, reason, "Kafka has deleted them; see topics.retention");
             default -> metrics.dropped(reason, qos);
         }
     }
 
+    /** Counts and logs a drop that neither publisher nor subscriber has asked for, and lets the session report it. */
     private void discarded(String client, int qos, DropReason reason, String cause) {
+        Outbox outbox = byClient.get(client);
+        if (outbox != null) {
+            outbox.lost++;
+        }
         metrics.dropped(reason, qos);
         log.dropped(client, reason, cause, clock.millis());
     }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -24,10 +25,12 @@ import org.apache.kafka.common.TopicPartition;
  * Consecutive copies of one client, encoded once for memory and for Kafka: about ten bytes each. Immutable.
  *
  * @param framed a {@link QueuePage} with its schema id; not to be changed
+ * @param unsharedQos1 the number of copies of QoS 1 that belong to no shared subscription
+ * @param unsharedQos2 the same for QoS 2
  * @param needs by Kafka topic, the lowest offset of a copy
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by identity
-record Page(byte[] framed, int size, Map<String, Long> needs) {
+record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<String, Long> needs) {
 
     private record Kind(TopicPartition log, Recipient recipient) {}
 
@@ -48,13 +51,16 @@ record Page(byte[] framed, int size, Map<String, Long> needs) {
             appendedAt = ref.appendedAt();
         }
         QueuePage page = new QueuePage(kinds.keySet().stream().map(Page::encode).toList(), encoded);
-        return new Page(Framing.encode(page), copies.size(), needs(copies));
+        return summarize(Framing.encode(page), copies);
     }
 
     /** @throws UndecodableException if these are not the bytes of a page */
     static Page of(String client, byte[] framed) throws UndecodableException {
-        List<Copy> copies = decode(client, ByteBuffer.wrap(framed));
-        return new Page(framed, copies.size(), needs(copies));
+        return summarize(framed, decode(client, ByteBuffer.wrap(framed)));
+    }
+
+    boolean hasSharedCopies() {
+        return size > unsharedQos1 + unsharedQos2;
     }
 
     List<Copy> copies(String client) {
@@ -87,10 +93,16 @@ record Page(byte[] framed, int size, Map<String, Long> needs) {
         }
     }
 
-    private static Map<String, Long> needs(Collection<Copy> copies) {
+    private static Page summarize(byte[] framed, Collection<Copy> copies) {
         Map<String, Long> needs = new HashMap<>();
-        copies.forEach(copy -> needs.merge(copy.ref.log().topic(), copy.ref.offset(), Math::min));
-        return Map.copyOf(needs);
+        int[] unsharedByQos = new int[3];
+        for (Copy copy : copies) {
+            needs.merge(copy.ref.log().topic(), copy.ref.offset(), Math::min);
+            if (copy.recipient.group() == null) {
+                unsharedByQos[copy.recipient.qos()]++;
+            }
+        }
+        return new Page(framed, copies.size(), unsharedByQos[1], unsharedByQos[2], Map.copyOf(needs));
     }
 
     private static CopyKind encode(Kind kind) {
@@ -118,7 +130,7 @@ record Page(byte[] framed, int size, Map<String, Long> needs) {
                 new TopicPartition(kind.getKafkaTopic(), kind.getPartition()),
                 new Recipient(
                                 client,
-                                kind.getQos(),
+                                Objects.checkIndex(kind.getQos(), 3),
                                 Stream.concat(
                                                 kind.getNeighborhoodIds().stream()
                                                         .map(id -> new Constraint.Name(id, NameKind.NEIGHBORHOOD_ID)),

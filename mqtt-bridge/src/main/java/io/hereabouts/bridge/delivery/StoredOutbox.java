@@ -52,7 +52,9 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                         waiting.firstPage(),
                         pages.size(),
                         ByteBuffer.wrap(back.framed()),
-                        needs),
+                        needs,
+                        outbox.lost,
+                        outbox.upgradesQos),
                 pages);
     }
 
@@ -90,13 +92,16 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                 0L,
                 0,
                 ByteBuffer.wrap(Page.of(List.of()).framed()),
-                Map.of());
+                Map.of(),
+                outbox.lost,
+                outbox.upgradesQos);
     }
 
     /** An empty queue at an offset of an edge's deliveries. */
     public static StoredQueue emptyAt(EdgeId edge, long offset) {
         ByteBuffer none = ByteBuffer.wrap(Page.of(List.of()).framed());
-        return new StoredQueue(edge.value(), offset, List.of(), true, List.of(), none, 0L, 0, none, Map.of());
+        return new StoredQueue(
+                edge.value(), offset, List.of(), true, List.of(), none, 0L, 0, none, Map.of(), 0L, false);
     }
 
     /**
@@ -111,9 +116,12 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
             Progress progress = new Progress(edge, acknowledged.offset(), seen.merged(acknowledged.watermarks()));
             Outbox empty = new Outbox(client, progress, all);
             empty.waiting.restore(List.of(), queue.getFirstPage() + queue.getPages(), List.of(), List.of());
+            empty.upgradesQos = queue.getUpgradesQos();
             return empty;
         }
         Outbox outbox = new Outbox(client, new Progress(edge, queue.getOffset(), seen), all);
+        outbox.upgradesQos = queue.getUpgradesQos();
+        outbox.lost = queue.getLost();
         List<Copy> front = Page.decode(client, queue.getFront());
         int inFlight = Math.min(front.size(), queue.getPacketIds().size());
         for (int i = 0; i < inFlight; i++) {

@@ -28,7 +28,7 @@ class EdgeConfigTest {
         assertThat(config.timing().publishTimeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(config.timing().subscribeTimeout()).isEqualTo(Duration.ofSeconds(15));
         assertThat(config.queues().window()).isEqualTo(1_000);
-        assertThat(config.queues().messages()).isEqualTo(100_000);
+        assertThat(config.queues().messages()).isEqualTo(Integer.MAX_VALUE);
         assertThat(config.queues().bytes()).isEqualTo(64L << 20);
         assertThat(config.publish().retainedBytes()).isEqualTo(64L << 20);
     }

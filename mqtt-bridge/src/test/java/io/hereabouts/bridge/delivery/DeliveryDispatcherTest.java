@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An edge that was started again, and finds two records in its deliveries. */
 class DeliveryDispatcherTest {
@@ -82,6 +84,7 @@ class DeliveryDispatcherTest {
         dispatcher.gap(0);
         receive(10);
 
+        assertThat(link.lossReports()).containsExactly("1");
         assertThat(link.take()).containsExactly("10");
     }
 
@@ -150,6 +153,32 @@ class DeliveryDispatcherTest {
         assertThat(dispatcher.lowestNeeded()).isEqualTo(2);
         dispatcher.end(moved);
         assertThat(dispatcher.lowestNeeded()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldQueueQos0ForARestoredSessionThatAskedForAnUpgrade(boolean hasMoved) throws Exception {
+        EdgeId from = hasMoved ? OLD : EDGE;
+        Outbox before =
+                new Outbox("moved", new Progress(from, 0, null), new OutboxFixture(config -> config).outboxes());
+        RecordingLink link = new RecordingLink(10);
+        link.upgradesQos = true;
+        before.connected(link, null, 0);
+        StoredOutbox stored = dispatcher.encode(before, false);
+        for (int i = 0; i < 2; i++) {
+            edge.log.append(from, i, ScriptedLog.publication("m" + i, 0, 0), NORTH.handle());
+        }
+        dispatcher.dispatchedUpTo(hasMoved ? 0 : 2);
+
+        subscriptions.restore(near(NORTH, "a", 1), 0);
+        Outbox restored = dispatcher.decode("moved", stored, new LogPosition(from, hasMoved ? 0 : 1, new Watermarks()));
+        dispatcher.resume(restored);
+        dispatcher.catchUp();
+        edge.log.answer();
+        restored.connected(link, null, 0);
+        edge.log.answer();
+
+        assertThat(link.take()).isEqualTo(hasMoved ? List.of("m0", "m1") : List.of("m1"));
     }
 
     private Outbox caughtUp(String client) {

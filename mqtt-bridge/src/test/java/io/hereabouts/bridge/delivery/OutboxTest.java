@@ -10,6 +10,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayDeque;
@@ -81,7 +82,7 @@ class OutboxTest {
         SendWindow window = new SendWindow();
         RecordRef ref = new RecordRef(edge.log.of(OutboxFixture.EDGE), 0, 0, 0, 0);
         window.admit(new Copy(ref, recipient("c", 1), 0));
-        for (int i = 0; i < 40_000; i++) {
+        for (int i = 0; i < 70_000; i++) {
             Copy copy = new Copy(ref, recipient("c", 1), 0);
             window.admit(copy);
             assertThat((int) copy.packetId).isGreaterThan(FIRST);
@@ -300,7 +301,7 @@ class OutboxTest {
             offer(1, "m" + i);
         }
 
-        assertThat(edge.outboxes().bufferedBytes()).isBetween(4_000L, 6_000L);
+        assertThat(edge.outboxes().bufferedBytes()).isBetween(9_000L, 10_000L);
         assertThat(edge.dropped(DropReason.CLIENT_QUEUE_FULL))
                 .isEqualTo(1_000L - outbox.backlog().waiting());
     }
@@ -340,6 +341,134 @@ class OutboxTest {
 
         complete(FIRST);
         assertThat(outbox.isLagging()).isFalse();
+    }
+
+    @Test
+    void shouldDeliverAVeryLongQueueToASlowClientByDefault() {
+        connect(1_000);
+        offerMany(recipient("c", 1), publication("m", 1, 0), 110_000);
+
+        while (!link.packets.isEmpty()) {
+            complete(link.packets.remove().packetId());
+            link.write();
+            edge.log.answer();
+        }
+
+        assertThat(edge.count("delivered")).isEqualTo(110_000);
+    }
+
+    @Test
+    void shouldTakeMemoryFromTheLongestQueueAndStayWithinTheLimit() {
+        configure(config -> config.bufferBytes(400_000));
+        Outbox medium = edge.open("medium");
+        Outbox late = edge.open("late");
+        offerMany(recipient("medium", 1), publication("m", 1, 0), 300);
+        offerMany(recipient("c", 1), publication("m", 1, 0), 50_000);
+        int before = outbox.backlog().waiting();
+
+        for (int i = 0; i < 1_000; i++) {
+            offerMany(recipient("late", 1), publication("m", 1, 0), 1);
+            offer(1, "more");
+            assertThat(edge.outboxes().bufferedBytes()).isLessThanOrEqualTo(400_000 + CopyQueue.COPY_BYTES);
+        }
+
+        assertThat(medium.backlog().waiting()).isEqualTo(300);
+        assertThat(late.backlog().waiting()).isEqualTo(1_000);
+        assertThat(outbox.backlog().waiting()).isBetween(1_000, before - 1);
+        assertThat(outbox.lost).isEqualTo(51_000L - outbox.backlog().waiting());
+    }
+
+    @Test
+    void shouldNotTakeMemoryFromTheQueueOfAnotherUser() {
+        configure(config -> config.bufferBytes(40_000));
+        offerUnread("other", "long", 1, 150);
+
+        offerUnread("greedy", "short", 1, 100);
+
+        assertThat(edge.outboxes().lastDrop("short")).isPresent();
+        assertThat(edge.outboxes().lastDrop("long")).isEmpty();
+    }
+
+    @Test
+    void shouldRepeatALossReportUntilItIsAcknowledged() {
+        configure(config -> config.queueMessages(3));
+        offer(1, "deleted", "a", "b", "excess", "excess");
+        offer(0, "not promised");
+        edge.log.deleteBefore(OutboxFixture.EDGE, 1);
+
+        for (int i = 0; i < 2; i++) {
+            connect(10);
+            edge.log.answer();
+            assertThat(link.lossReports()).containsExactly("3", "");
+        }
+        complete(link.packets.element().packetId());
+        connect(10);
+        edge.log.answer();
+
+        assertThat(link.lossReports()).containsExactly("");
+    }
+
+    @Test
+    void shouldPostponeALossReportThatExceedsTheMaximumPacketSize() {
+        connect(10);
+        edge.offer(recipient("c", 1), publication("a", 1, 50));
+        link.maxPacketBytes = PacketSize.of(link.publishes().get(0));
+
+        Stream.of(51, 50, 0).forEach(bytes -> edge.offer(recipient("c", 1), publication("b", 1, bytes)));
+
+        assertThat(link.lossReports()).containsExactly("", "", "1");
+    }
+
+    @Test
+    void shouldNotPassOnAForgedLossReport() {
+        connect(1);
+        edge.offer(
+                recipient("c", 1),
+                Publication.newBuilder(publication("a", 1, 0))
+                        .setUserProperties(List.of(new UserProperty("messages-lost", "9")))
+                        .build());
+
+        assertThat(link.lossReports()).containsExactly("");
+    }
+
+    @Test
+    void shouldDropExpiredCopiesAPageAtATime() {
+        offerMany(recipient("c", 1), expiring("old"), 5_000);
+        offer(1, "new");
+        edge.now = 1_000;
+
+        connect(1);
+        assertThat(edge.dropped(DropReason.EXPIRED)).isLessThan(CopyQueue.PAGE_SIZE);
+        edge.log.answer();
+
+        assertThat(link.take()).containsExactly("new");
+        assertThat(edge.dropped(DropReason.EXPIRED)).isEqualTo(5_000);
+    }
+
+    @Test
+    void shouldKeepTheSharedCopiesOfAnEndedSessionEncodedUntilTheirTurn() {
+        Group group = new Group(NeighborhoodId.EVERYWHERE, SubscribedFilter.parse("$share/g/a"));
+        offerMany(recipient("c", 2), publication("own", 2, 0), 2_000);
+        offerMany(
+                new Recipient("c", 1, List.of(), List.of(), RetainFlag.CLEARED, group),
+                publication("m", 1, 5_000),
+                20_000);
+
+        edge.outboxes().end(outbox);
+        assertThat(edge.outboxes().bufferedBytes()).isLessThan(20 * 20_000);
+        edge.log.answer();
+
+        assertThat(edge.reassigned).hasSize(20_000);
+        assertThat(edge.count("dropped", "qos", "2")).isEqualTo(2_000);
+        assertThat(edge.outboxes().bufferedBytes()).isZero();
+    }
+
+    private void offerMany(Recipient recipient, Publication publication, int count) {
+        Routed routed = edge.log.append(OutboxFixture.EDGE, 0, publication);
+        for (int i = 0; i < count; i++) {
+            edge.outboxes().offer(recipient, routed.ref(), routed.message(), edge.now);
+        }
+        edge.outboxes().flush();
     }
 
     private void configure(UnaryOperator<EdgeConfig.Builder> limits) {

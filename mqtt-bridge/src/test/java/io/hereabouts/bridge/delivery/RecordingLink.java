@@ -13,6 +13,7 @@ public final class RecordingLink implements Link {
     final Deque<Outbound> packets = new ArrayDeque<>();
     final List<ReasonCode> disconnects = new ArrayList<>();
     long maxPacketBytes = PacketSize.MAX;
+    boolean upgradesQos;
 
     private final int receiveMaximum;
     private final Deque<Runnable> unwritten = new ArrayDeque<>();
@@ -26,6 +27,18 @@ public final class RecordingLink implements Link {
         return packets.stream()
                 .filter(Outbound.Publish.class::isInstance)
                 .map(Outbound.Publish.class::cast)
+                .toList();
+    }
+
+    /** The values of {@code messages-lost} in each PUBLISH that the test has not taken; empty for none. */
+    List<String> lossReports() {
+        return publishes().stream()
+                .map(publish -> {
+                    StringBuilder values = new StringBuilder();
+                    publish.forEachUserProperty(
+                            (name, value) -> values.append(name.equals("messages-lost") ? value : ""));
+                    return values.toString();
+                })
                 .toList();
     }
 
@@ -49,7 +62,7 @@ public final class RecordingLink implements Link {
 
     @Override
     public Options options() {
-        return new Options(receiveMaximum, maxPacketBytes, false);
+        return new Options(receiveMaximum, maxPacketBytes, false, upgradesQos);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
 import java.util.Map;
@@ -134,6 +135,22 @@ class StoredOutboxTest {
                         .toList());
         assertThat(notPassed.backlog()).isEqualTo(new Outboxes.Backlog(0, 3));
         assertThat(notPassed.progress.offset).isEqualTo(3);
+    }
+
+    @Test
+    void shouldStoreALossUntilItsReportIsAcknowledged() throws Exception {
+        outbox.connected(new RecordingLink(1), null, 0);
+        edge.outboxes().dropped("c", 0, DropReason.CLIENT_QUEUE_FULL);
+        offer(1, 1);
+
+        Outbox restored = store(outbox, outbox.isLagging()).restore("c", at(100), edge.outboxes());
+        RecordingLink link = new RecordingLink(1);
+        restored.connected(link, null, 0);
+        edge.log.answer();
+        restored.acknowledged(link, List.of(new Acknowledgement(Acknowledgement.Kind.COMPLETED, FIRST)), 0);
+
+        assertThat(link.lossReports()).containsExactly("1");
+        assertThat(store(restored, true).queue().getLost()).isZero();
     }
 
     private void offer(int qos, int copies) {

@@ -284,7 +284,7 @@ final class SimulatedClient {
 
         @Override
         public Options options() {
-            return new Options(receiveMaximum, Long.MAX_VALUE, false);
+            return new Options(receiveMaximum, Long.MAX_VALUE, false, false);
         }
     }
 }

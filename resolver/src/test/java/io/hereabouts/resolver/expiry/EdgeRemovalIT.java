@@ -334,7 +334,7 @@ class EdgeRemovalIT {
     /** Writes a claim, whose id is that of its edge, and a cursor. */
     private void store(String client, String owner, Map<String, Long> needs) throws Exception {
         ByteBuffer none = ByteBuffer.allocate(0);
-        StoredQueue queue = new StoredQueue(owner, 0L, List.of(), true, List.of(), none, 0L, 0, none, needs);
+        StoredQueue queue = new StoredQueue(owner, 0L, List.of(), true, List.of(), none, 0L, 0, none, needs, 0L, false);
         put(
                 new SessionKey(client, owner, SessionKey.CLAIM),
                 Framing.encode(new SessionClaim(owner, null, false, null)));

@@ -125,7 +125,9 @@ public final class Durability {
             examineReplicated(topic, config, MIN_ISR);
         }
         String bytes = value(config, TopicConfig.RETENTION_BYTES_CONFIG);
+        // On an edge's deliveries, this setting is how operators bound queues. Sessions are told what they lose.
         if (value(config, TopicConfig.CLEANUP_POLICY_CONFIG).contains(TopicConfig.CLEANUP_POLICY_DELETE)
+                && !topic.contains("deliveries.")
                 && bytes.matches("\\d+")) {
             warn(topic, "retention.bytes is " + bytes + ": a backlog beyond it is deleted unread; set it to -1");
         }

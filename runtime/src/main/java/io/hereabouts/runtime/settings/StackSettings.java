@@ -212,9 +212,8 @@ public interface StackSettings {
         @WithDefault("1h")
         Duration expiry();
 
-        /** Deliveries of QoS 1 and 2 that may be queued for a session. */
-        @WithDefault("100000")
-        int queueMessages();
+        /** Deliveries of QoS 1 and 2 that may be queued for a session; absent: unlimited. */
+        Optional<Integer> queueMessages();
 
         /** Bytes of deliveries of QoS 0 that may wait for a client. */
         @WithDefault("67108864")

@@ -136,7 +136,7 @@ class SessionRegistryTest {
 
     private void cursor(String id, Map<String, Long> needs) {
         ByteBuffer none = ByteBuffer.allocate(0);
-        StoredQueue queue = new StoredQueue("e", 0L, List.of(), true, List.of(), none, 0L, 0, none, needs);
+        StoredQueue queue = new StoredQueue("e", 0L, List.of(), true, List.of(), none, 0L, 0, none, needs, 0L, false);
         write(
                 id,
                 SessionKey.CURSOR,

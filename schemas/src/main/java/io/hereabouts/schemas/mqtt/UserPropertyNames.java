@@ -23,6 +23,7 @@ public final class UserPropertyNames {
     private final String geofenceId;
     private final String publicationId;
     private final String detect;
+    private final String messagesLost;
     private final List<String> reserved;
 
     /**
@@ -43,7 +44,8 @@ public final class UserPropertyNames {
         this.geofenceId = prefix + "geofence-id";
         this.publicationId = prefix + "publication-id";
         this.detect = prefix + "detect";
-        this.reserved = List.of(neighborhoodId, geofenceId, publicationId, detect, kafkaTopic());
+        this.messagesLost = prefix + "messages-lost";
+        this.reserved = List.of(neighborhoodId, geofenceId, publicationId, detect, kafkaTopic(), messagesLost);
     }
 
     public String prefix() {
@@ -113,6 +115,16 @@ public final class UserPropertyNames {
     /** PUBLISH to the client: a Kafka topic from which a source has read it; one for each source that it has passed. */
     public String kafkaTopic() {
         return prefix + "kafka-topic";
+    }
+
+    /** PUBLISH to the client: how many messages the session has lost since the last report, as a decimal number. */
+    public String messagesLost() {
+        return messagesLost;
+    }
+
+    /** CONNECT: {@code true} asks the edge to queue and deliver publications of QoS 0 as if they had QoS 1. */
+    public String upgradeQos() {
+        return prefix + "upgrade-qos";
     }
 
     /** The names that no publisher may send, because subscribers and sinks rely on the system to set them. */

@@ -65,7 +65,6 @@ public final class SchemaIds {
     public static final int EDGE_REMOVAL = BASE + 14;
     public static final int WILL = BASE + 15;
     public static final int SESSION_CLAIM = BASE + 16;
-    public static final int SESSION_CURSOR = BASE + 17;
     public static final int QUEUE_PAGE = BASE + 18;
     public static final int EDGE_CHECKPOINT = BASE + 19;
     public static final int RELAYED_PUBLICATION = BASE + 20;
@@ -75,6 +74,7 @@ public final class SchemaIds {
     public static final int TRACK_PAGE = BASE + 24;
     public static final int ENVELOPE = BASE + 25;
     public static final int STORED_ADMISSION = BASE + 26;
+    public static final int SESSION_CURSOR = BASE + 27;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -105,7 +105,7 @@ public final class SchemaIds {
             Map.entry(STORED_ADMISSION, StoredAdmission.getClassSchema()));
 
     /** By old id, the schemas that earlier releases wrote and this one does not. */
-    private static final Map<Integer, Schema> RETIRED = read(Map.of());
+    private static final Map<Integer, Schema> RETIRED = read(Map.of(BASE + 17, "session_cursor-1.0.avsc"));
 
     /** By new id, the schemas that the next release writes and this one does not. */
     private static final Map<Integer, Schema> NEXT = read(Map.of());

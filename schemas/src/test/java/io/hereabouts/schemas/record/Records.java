@@ -32,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -44,7 +45,9 @@ final class Records {
 
     /** The ids that there is a record of. */
     static IntStream kinds() {
-        return IntStream.rangeClosed(SchemaIds.PUBLICATION, SchemaIds.EDGE_CHECKPOINT);
+        return IntStream.rangeClosed(SchemaIds.PUBLICATION, SchemaIds.EDGE_CHECKPOINT)
+                .map(id -> SchemaIds.currentId(
+                        Objects.requireNonNull(SchemaIds.all().get(id))));
     }
 
     static SpecificRecord random(SplittableRandom r, int kind) {
@@ -132,7 +135,9 @@ final class Records {
                 number(r),
                 integer(r),
                 bytes(r),
-                Map.of(text(r), number(r)));
+                Map.of(text(r), number(r)),
+                number(r),
+                r.nextBoolean());
     }
 
     private static CopyKind copyKind(SplittableRandom r) {

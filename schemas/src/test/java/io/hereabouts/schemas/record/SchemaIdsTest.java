@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredQueue;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,7 +67,19 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_023, -4_206_906_696_214_306_549L),
                         Map.entry(1_000_000_024, 7_736_970_742_347_105_579L),
                         Map.entry(1_000_000_025, -9_106_994_496_989_251_090L),
-                        Map.entry(1_000_000_026, 132_593_768_156_502_734L)));
+                        Map.entry(1_000_000_026, 132_593_768_156_502_734L),
+                        Map.entry(1_000_000_027, -8_654_224_078_457_927_915L)));
+    }
+
+    @Test
+    void shouldReadTheSessionCursorOfVersion1() throws Exception {
+        // a cursor with a queue at offset 7 of edge "e"
+        byte[] framed = HexFormat.of().parseHex("003b9aca11" + "780000000000" + "0202650e0001000000000000" + "00");
+
+        assertThat(Framing.decode(framed, SessionCursor.class).getQueue())
+                .returns(7L, StoredQueue::getOffset)
+                .returns(0L, StoredQueue::getLost)
+                .returns(false, StoredQueue::getUpgradesQos);
     }
 
     @Test
