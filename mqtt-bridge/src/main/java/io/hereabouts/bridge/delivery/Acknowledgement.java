@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.delivery;
 
-/** What a {@link Link} reports about a packet id of its {@link Outbox}. */
+/** A client's answer to a packet of its {@link Outbox}, as the {@link Link} reports it. */
 public record Acknowledgement(Kind kind, int packetId) {
 
-    /** What has happened. */
+    /** The effect of the answer on the QoS exchange. */
     public enum Kind {
         /** A PUBACK, a PUBCOMP, or a PUBREC with an error: the packet id is free. */
         COMPLETED,

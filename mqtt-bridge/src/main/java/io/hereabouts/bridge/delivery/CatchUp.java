@@ -23,13 +23,13 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads for restored sessions what lies between their cursor and the edge's consumer. That takes only the log, not the
- * client, since copies are queued by their offsets.
+ * Reads the deliveries between the cursor of a restored session and the edge's consumer, and queues them for that
+ * session. The client need not be connected, because copies are queued as offsets.
  *
- * <p>A session that has moved here follows the deliveries of its old edge, which keeps the interests for it. Once its
- * interests are active here as well, the old log is {@linkplain DeliveryLog#cut cut}: all that is routed later is in
- * this edge's log, too. The session goes on there, and its watermarks drop what it has had. Has no I/O. Owned by the
- * edge's thread.
+ * <p>A session that has moved here first follows the deliveries of its old edge, which keeps the session's interests.
+ * Once these interests are also active here, the old log is {@linkplain DeliveryLog#cut cut}: every later publication
+ * is in this edge's log too. The session continues in this edge's log, and its watermarks remove the duplicates. Has no
+ * I/O. Owned by the edge loop.
  */
 final class CatchUp {
 
@@ -67,12 +67,12 @@ final class CatchUp {
     private final LongSupplier consumed;
     private final Map<EdgeId, Scan> scans = new LinkedHashMap<>();
 
-    /** Those that may have to wait for the areas of their {@code ENTITY} geofences. */
+    /** The sessions that cannot read yet, because the areas of their {@code ENTITY} geofences may be unknown. */
     private final Map<Outbox, Reader> unready = new LinkedHashMap<>();
 
     /**
-     * What the consumer has dispatched during a read of the edge's own log: without it, a scan might never reach a
-     * consumer that moves on. Null without such a read, or if it is too much.
+     * The deliveries that the consumer has dispatched during a read of the edge's own log. Without them, a scan might
+     * never reach a consumer that keeps moving. Null if no such read is under way, or if there were too many.
      */
     private @Nullable List<Routed> recent;
 
@@ -91,7 +91,7 @@ final class CatchUp {
         this.consumed = consumed;
     }
 
-    /** To be called after the session's subscriptions are restored; {@link #advance} has to follow. */
+    /** Adds a session whose subscriptions are already restored. The caller must then call {@link #advance}. */
     void add(Outbox outbox) {
         sessions.catchingUp(outbox.client, true);
         outbox.progress.resumedAt = outboxes.clock.millis();
@@ -122,7 +122,7 @@ final class CatchUp {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** The edge's consumer has dispatched a delivery. */
+    /** Remembers a delivery that the edge's consumer has just dispatched. */
     void dispatched(Routed routed) {
         if (recent != null && recent.add(routed) && recent.size() > MAX_RECENT) {
             recent = null;
@@ -214,7 +214,7 @@ final class CatchUp {
         Set<Outbox> taking = new HashSet<>();
         for (Outbox outbox : scan.readers.keySet()) {
             Progress progress = outbox.progress;
-            // Kafka has deleted what it was to read next, or the whole topic
+            // Kafka has deleted the session's next records. Their recipients are unknown, so the gap counts as one.
             if (progress.offset >= from && progress.offset < Math.max(batch.from(), from + 1) && batch.from() != from) {
                 outboxes.dropped(outbox.client, 1, DropReason.RETENTION);
                 progress.offset = batch.from();
@@ -251,8 +251,9 @@ final class CatchUp {
     }
 
     /**
-     * The members of groups are chosen by the consumer alone, and QoS 0 comes from there. But a session with events gets that
-     * here too, if it cannot have had it.
+     * Offers a delivery to the sessions that are catching up. Copies of shared subscriptions and of QoS 0 are skipped,
+     * because the edge's consumer offers those. The exception is a session with events, which needs all deliveries in
+     * one order: it gets QoS 0 here, unless its previous edge may have sent the copy.
      */
     private void offer(Routed routed, Set<Outbox> readers) {
         long now = outboxes.clock.millis();

@@ -10,10 +10,10 @@ final class Copy {
 
     enum State {
         WAITING,
-        /** It has a packet id, and no connection was sent it. */
+        /** The copy has a packet id, but has not been sent on any connection. */
         ADMITTED,
         SENT,
-        /** At QoS 2, the client has it: only the PUBREL is left. */
+        /** The client has answered with a PUBREC, so only the PUBREL remains to be sent. */
         RECEIVED,
         DONE
     }
@@ -21,23 +21,23 @@ final class Copy {
     final RecordRef ref;
     final Recipient recipient;
 
-    /** The {@linkplain Outboxes#nextRound round} in which it was queued. */
+    /** The {@linkplain Outboxes#nextRound round} in which the copy was queued. */
     final int round;
 
     State state = State.WAITING;
     char packetId;
 
-    /** Null while it is only in the log. */
+    /** Null while the message is not in memory. */
     @Nullable
     Message message;
 
-    /** Whether the log turned out not to have it. */
+    /** Whether loading has failed because the log no longer has the message. */
     boolean missing;
 
-    /** Whether its next packet has yet to be written on the present connection. */
+    /** Whether the copy's next packet has yet to be written on the present connection. */
     boolean due;
 
-    /** Whether that packet waits until the session is stored. */
+    /** Whether the copy's next packet waits until the session is stored. */
     boolean storing;
 
     /** The number of lost messages that this copy's PUBLISH reports, until the client acknowledges that packet. */

@@ -9,12 +9,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * How a copy differs from its publication. Immutable.
+ * Describes how a copy differs from its publication. Immutable.
  *
- * @param topicPrefix of a named subscription, with its last slash; else empty
- * @param names of the matching subscriptions, as the client named them
- * @param events the values of its user properties {@code detect}
- * @param redacted whether the publication is outside of what the client may see, so that it gets only the events
+ * @param topicPrefix the prefix of a named subscription, including its last slash; otherwise empty
+ * @param names the names that the client gave the matching subscriptions
+ * @param events the values of the copy's {@code detect} user properties
+ * @param redacted whether the client gets only the events, because it may not see the publication itself
  */
 public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<String> events, boolean redacted) {
 
@@ -30,7 +30,7 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Str
             return message;
         }
         Publication whole = message.publication();
-        // not by Avro's builder, which would copy the payload
+        // Avro's builder would copy the payload.
         Publication copy = new Publication(
                 topicPrefix + whole.getTopic(),
                 redacted ? null : whole.getLocation(),

@@ -15,10 +15,10 @@ final class CopyQueue {
 
     static final int PAGE_SIZE = 512;
 
-    /** Copies that may keep their payloads: enough for a burst, few enough for a cursor. */
+    /** How many copies may keep their payloads. The number absorbs a burst, and still fits into a cursor. */
     private static final int MAX_FRONT = 16 * PAGE_SIZE;
 
-    /** The memory of a copy that is an object. */
+    /** The bytes of memory that a copy takes outside of a page. */
     static final int COPY_BYTES = 160;
 
     private final String client;
@@ -33,7 +33,7 @@ final class CopyQueue {
         this.client = client;
     }
 
-    /** Fills an empty queue with what was stored. */
+    /** Fills an empty queue with stored copies. */
     void restore(List<Copy> first, long numberOfFirstPage, List<Page> middle, List<Copy> last) {
         front.addAll(first);
         firstPage = numberOfFirstPage;
@@ -112,7 +112,7 @@ final class CopyQueue {
         return size;
     }
 
-    /** About how much memory it takes, without payloads. */
+    /** Estimates the memory of the queue in bytes, without payloads. */
     long bytes() {
         return pageBytes + (long) COPY_BYTES * (front.size() + back.size());
     }

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the {@linkplain DeliveryLog#cut cuts} of logs. It takes the ends of {@code publications}, waits until the
- * routers have committed them, which they do only when Kafka has all their deliveries, and takes the end of the log.
- * Thread-safe.
+ * Finds the {@linkplain DeliveryLog#cut cuts} of logs in three steps: read the end offsets of {@code publications},
+ * wait until the routers have committed these offsets, and read the end offset of the log. This works because a router
+ * commits only when Kafka has all its deliveries. Thread-safe.
  */
 final class Cuts implements AutoCloseable {
 
@@ -46,7 +46,7 @@ final class Cuts implements AutoCloseable {
     Cuts(EdgeRuntime runtime, Supplier<Generations> generations) {
         this.runtime = runtime;
         this.generations = generations;
-        // one task that waits is enough: it takes all requests
+        // One waiting task is enough, because each task answers all requests.
         this.thread = new ThreadPoolExecutor(
                 0,
                 1,
@@ -95,11 +95,11 @@ final class Cuts implements AutoCloseable {
         }
     }
 
-    /** A generation that is not listed any more has been routed to its end. */
+    /** Waits until the present publications are routed. A generation that is no longer listed is routed completely. */
     private void awaitRouted(Generation generation) throws ExecutionException, InterruptedException {
         TopicCatalogue topics = runtime.config().topics().at(generation);
         var ends = offsets(topics.publications(), generation.partitions(), OffsetSpec.latest());
-        // routers commit nothing for a partition that is empty
+        // Routers commit no offset for an empty partition.
         var starts = offsets(topics.publications(), generation.partitions(), OffsetSpec.earliest());
         ends.entrySet().removeIf(end -> end.getValue().equals(starts.get(end.getKey())));
         while (generations.get().all().contains(generation)) {
@@ -133,10 +133,10 @@ final class Cuts implements AutoCloseable {
         return committed == null ? 0 : committed.offset();
     }
 
-    /** 0 if the Kafka topic does not exist. */
+    /** Returns the end offset of the log, or 0 if its Kafka topic does not exist. */
     private long end(TopicPartition log) throws ExecutionException, InterruptedException {
         try {
-            // first, because the offsets of a missing topic would be asked for until the timeout
+            // This call fails at once for a missing topic, whereas listOffsets would retry until its timeout.
             runtime.admin().describeTopics(List.of(log.topic())).allTopicNames().get();
             return runtime.admin()
                     .listOffsets(Map.of(log, OffsetSpec.latest()))

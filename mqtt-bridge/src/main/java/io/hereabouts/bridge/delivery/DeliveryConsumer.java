@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumes what routers and resolvers send to this edge. Its thread decodes one batch while the edge's thread processes
- * the one before. Where it resumes is recorded in the edge's checkpoint, not in a consumer group.
+ * Consumes the records that routers and resolvers send to this edge. The consumer's thread decodes one batch while the
+ * edge loop processes the previous one. The position is stored in the edge's checkpoint, not in a consumer group.
  */
 public final class DeliveryConsumer {
 
@@ -43,9 +43,9 @@ public final class DeliveryConsumer {
     private long submitted;
 
     /**
-     * Seeks to the checkpoint; without one to the end, because earlier records have no recipient.
+     * Seeks to the checkpoint. Without a checkpoint it seeks to the end, because earlier records have no recipient.
      *
-     * @param checkpoint of the edge's last run
+     * @param checkpoint the position that the edge's previous run has stored
      */
     public DeliveryConsumer(EdgeRuntime runtime, Optional<LogPosition> checkpoint) {
         EdgeId edge = runtime.config().edge();
@@ -64,7 +64,7 @@ public final class DeliveryConsumer {
                 "hereabouts.edge.lag", () -> ConsumerLag.of(reader.consumer().metrics(), partition.topic()));
     }
 
-    /** Where it begins. */
+    /** The position at which the consumer begins. */
     public DeliveryDispatcher.Start start() {
         return start;
     }

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds the outboxes of an edge's sessions from its deliveries: deduplicates them and fans them out. Never waits for a
- * client. Has no I/O; time is an argument in milliseconds since 1970. Owned by the edge's thread.
+ * client. Has no I/O; time is an argument in milliseconds since 1970. Owned by the edge loop.
  */
 public final class DeliveryDispatcher {
 
     /**
-     * Where the edge's consumer begins.
+     * The position at which the edge's consumer begins.
      *
-     * @param endOffset where the log ended then; only sessions of an earlier run get what is before it
+     * @param endOffset the end of the log when the edge started; only restored sessions get earlier records
      */
     public record Start(LogPosition position, long endOffset) {}
 
@@ -51,7 +51,7 @@ public final class DeliveryDispatcher {
         this.position = start.position();
     }
 
-    /** All records before it have been dispatched. Thread-safe. */
+    /** The position before which all records have been dispatched. Thread-safe. */
     public LogPosition position() {
         return position;
     }
@@ -101,7 +101,7 @@ public final class DeliveryDispatcher {
                 continue;
             }
             if (recipient.qos() == 0 && (!isOfThisRun || mayBeIncomplete(outbox, recipient, routed))) {
-                // at most once: an earlier run may have delivered it, or the catch-up may deliver it
+                // QoS 0 is delivered at most once, and an earlier run or the catch-up may deliver this copy too.
                 outboxes.dropped(recipient.client(), 0, DropReason.OFFLINE);
             } else {
                 outboxes.offer(outbox, recipient, routed.ref(), routed.message(), now);
@@ -164,7 +164,7 @@ public final class DeliveryDispatcher {
         return catchUp.lowestNeeded();
     }
 
-    /** The outbox of a new session. */
+    /** Creates the outbox of a new session. */
     public Outbox open(String client) {
         long from = Math.max(startOffset, position.offset());
         Outbox outbox = new Outbox(client, new Progress(position.edge(), from, null), outboxes);
@@ -188,15 +188,15 @@ public final class DeliveryDispatcher {
         catchUp.add(outbox);
     }
 
-    /** What is to be stored of an outbox; see {@link StoredOutbox#of}. */
+    /** Encodes an outbox for storage; see {@link StoredOutbox#of}. */
     public StoredOutbox encode(Outbox outbox, boolean lagging) {
         return StoredOutbox.of(outbox, position, lagging, logs);
     }
 
     /**
-     * Forgets the outbox of a session that goes on at another edge.
+     * Forgets the outbox of a session that continues at another edge.
      *
-     * @return gives its shared copies to other members, in case that edge has not got them
+     * @return a task that gives the shared copies to other members; run it if the other edge has not got these copies
      */
     public Runnable remove(Outbox outbox) {
         catchUp.remove(outbox);

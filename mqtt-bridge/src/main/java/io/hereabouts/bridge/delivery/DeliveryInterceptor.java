@@ -2,9 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import java.util.List;
 
-/**
- * A feature that sees each new delivery before its fan-out. Called on the edge's thread, in the order of their list.
- */
+/** Sees each new delivery before its fan-out. Interceptors are called on the edge loop, in the order of their list. */
 public interface DeliveryInterceptor {
 
     /**

@@ -5,7 +5,7 @@ import io.hereabouts.schemas.mqtt.DropReason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns of clients that lose messages, once a minute for each at most. Memory is bounded. Thread-safe. */
+/** Logs at most one warning a minute for each client that loses messages. Memory is bounded. Thread-safe. */
 final class DropLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(DropLog.class);

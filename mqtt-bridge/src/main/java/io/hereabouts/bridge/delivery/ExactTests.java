@@ -21,10 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests subscriptions against a message: its geofence against their clients, and their geofences and content filters
- * against it (GeoBroker's producer check and consumer check). The CPU time that polygons and content filters take is
- * charged to their clients. If a client exceeds its {@linkplain CpuQuotas quota}, its session is aborted: the client
- * then neither stalls the others nor misses messages unaware. Owned by the edge's thread.
+ * Tests subscriptions against a message. The client must be inside the message's geofence (GeoBroker's producer check),
+ * and the message must pass the subscription's geofence and content filter (the consumer check).
+ *
+ * <p>The CPU time of polygons and content filters is charged to the subscriber. If a client exceeds its {@linkplain
+ * CpuQuotas quota}, its session is aborted, so that the client neither stalls others nor misses messages without
+ * knowing. Owned by the edge loop.
  */
 final class ExactTests {
 

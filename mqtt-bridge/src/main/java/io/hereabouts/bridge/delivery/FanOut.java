@@ -25,11 +25,11 @@ import java.util.function.Predicate;
 /**
  * Finds the clients that get a publication, from the neighborhoods and regions that it matched: one copy for each
  * client, however many of its subscriptions match. The cost is in proportion to the candidates: the subscriptions near
- * its location or, if those are fewer, the clients near its geofence. Owned by the edge's thread.
+ * its location or, if those are fewer, the clients near its geofence. Owned by the edge loop.
  */
 public final class FanOut {
 
-    /** Up to so many subscriptions are tested without asking where clients are. */
+    /** Up to this many subscriptions are tested one by one, without the index of client locations. */
     private static final int FEW = 32;
 
     final Events events;
@@ -53,11 +53,11 @@ public final class FanOut {
     }
 
     /**
-     * The copies, without events. Of a group that shares a subscription, one member gets a copy, besides any
-     * other copy that it gets (MQTT 5.0 §4.8.2). {@link Rendezvous} chooses the member by the entity, or by the
-     * publication if it has none, among those that are connected if there are any.
+     * Returns the recipients of a message, without detecting events. One member of each shared subscription gets a
+     * copy, in addition to its own copies (MQTT 5.0 §4.8.2). {@link Rendezvous} chooses that member by the entity, or
+     * else by the publication id, and prefers connected members.
      *
-     * @param handles of the neighborhoods and groups that routers have matched
+     * @param handles the neighborhoods and groups that routers have matched
      */
     public List<Recipient> expand(List<Long> handles, Message message) {
         return expand(handles, message, client -> true, List.of());
@@ -70,7 +70,7 @@ public final class FanOut {
                 .toList();
     }
 
-    /** The same for some clients only, and with events. */
+    /** Returns the recipients among some clients, including the recipients of the detected events. */
     List<Recipient> expand(List<Long> handles, Message message, Predicate<String> clients, List<Detected> detected) {
         Publication publication = message.publication();
         List<Subscription> unshared = new ArrayList<>();
@@ -123,9 +123,9 @@ public final class FanOut {
     }
 
     /**
-     * Advances the event state of sessions by a delivery, and returns its events.
+     * Advances the event state of sessions by a delivery, and returns the resulting events.
      *
-     * @param isNew whether a client's session has not had it
+     * @param isNew whether the delivery is new to a client's session
      */
     List<Detected> detect(List<Long> handles, Routed routed, Predicate<String> isNew) {
         Message message = routed.message();
@@ -165,7 +165,7 @@ public final class FanOut {
         metrics.candidates(count[0]);
     }
 
-    /** Routers have decided on the neighborhood, since only subscriptions with one of their handles are tested. */
+    /** The neighborhood needs no test here, because all candidates have a handle that a router has matched. */
     private boolean matches(Subscription subscription, Message message) {
         return subscription.constraint().detection() == null
                 && !isLocal(subscription, message.publication())

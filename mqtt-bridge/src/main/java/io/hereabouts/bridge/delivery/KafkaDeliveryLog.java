@@ -24,20 +24,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The {@link DeliveryLog} in Kafka. One thread reads, request by request, and another makes cuts, all that wait at
- * once. Thread-safe.
- */
+/** The {@link DeliveryLog} in Kafka. One thread serves the reads in turn, and another finds the cuts. Thread-safe. */
 public final class KafkaDeliveryLog implements DeliveryLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaDeliveryLog.class);
     private static final Duration IDLE = Duration.ofMillis(100);
     private static final Duration FETCH = Duration.ofMillis(50);
 
-    /** For so long a log that is unavailable holds up the reads of others. */
+    /** The longest time for which an unavailable log delays the reads of other logs. */
     private static final Duration TURN = Duration.ofSeconds(3);
 
-    /** Small, because a read may be for one record. Kafka returns a larger batch all the same. */
+    /** The fetch size is small, because a read may need only one record. Kafka still returns a larger batch whole. */
     private static final int FETCH_BYTES = 256 << 10;
 
     private record Read(TopicPartition log, long offset, CompletableFuture<Batch> result) {}
@@ -47,7 +44,7 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     private final Cuts cuts;
     private final BlockingQueue<Read> reads = new LinkedBlockingQueue<>();
 
-    /** Of the reader's thread: the read that is repeated until it succeeds, and how far each log is known to go. */
+    /** The read that is being retried. Only the reader's thread uses this field and the next two. */
     private @Nullable Read current;
 
     private long currentSince;
@@ -57,7 +54,7 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     public KafkaDeliveryLog(EdgeRuntime runtime, Supplier<Generations> generations) {
         Map<String, Object> settings = runtime.config().kafka().consumer(runtime.clientId("backlog"));
         settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
-        // the consumer fetches ahead, and the next read would have to wait for that
+        // The consumer fetches ahead, and the next read would have to wait for that fetch to end.
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 0);
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
         this.runtime = runtime;
@@ -116,7 +113,7 @@ public final class KafkaDeliveryLog implements DeliveryLog {
         }
     }
 
-    /** Null if Kafka has not answered yet. */
+    /** Tries to read once. Returns null if Kafka has not answered yet. */
     private @Nullable Batch attempt(TopicPartition log, long offset) {
         KafkaConsumer<byte[], byte[]> consumer = reader.consumer();
         if (consumer.partitionsFor(log.topic()).isEmpty()) {

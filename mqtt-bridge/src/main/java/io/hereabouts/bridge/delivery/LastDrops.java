@@ -12,12 +12,10 @@ final class LastDrops {
     private final LruCache<String, Outboxes.Drop> drops =
             new LruCache<>(MAX_BYTES, (client, drop) -> DROP_BYTES + 2 * client.length());
 
-    /** Something for the client was dropped. */
     public void dropped(String client, Outboxes.Drop drop) {
         drops.put(client, drop);
     }
 
-    /** The last for this client. */
     public Optional<Outboxes.Drop> of(String client) {
         return Optional.ofNullable(drops.get(client));
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection on which an {@link Outbox} sends. Called on the edge's thread; nothing blocks or calls back at once.
+ * The connection on which an {@link Outbox} sends. Called on the edge loop; nothing blocks or calls back at once.
  */
 public interface Link {
 
@@ -24,7 +24,7 @@ public interface Link {
     /**
      * Writes the packets in order, after those of earlier calls.
      *
-     * @param written if not null, run on the edge's thread when the socket has taken them
+     * @param written if not null, run on the edge loop when the socket has taken them
      */
     void send(List<Outbound> packets, @Nullable Runnable written);
 

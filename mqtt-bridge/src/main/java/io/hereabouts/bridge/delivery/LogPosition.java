@@ -4,20 +4,20 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 
 /**
- * A place in the deliveries of an edge.
+ * A position in the deliveries of an edge.
  *
- * @param offset of the next record
- * @param watermarks what has been seen before it; not to be changed
+ * @param offset the offset of the next record
+ * @param watermarks the deduplication state at that offset; must not be changed
  */
 public record LogPosition(EdgeId edge, long offset, Watermarks watermarks) {
 
-    /** Up to where the edge's sessions that are not lagging have acknowledged everything. */
+    /** The position up to which the edge's sessions, except the lagging ones, have acknowledged every copy. */
     public static LogPosition acknowledged(EdgeId edge, EdgeCheckpoint checkpoint) {
         return new LogPosition(
                 edge, checkpoint.getAcknowledged(), Watermarks.of(checkpoint.getAcknowledgedWatermarks()));
     }
 
-    /** Where the edge resumes after a restart. */
+    /** The position at which the edge's consumer resumes after a restart. */
     public static LogPosition read(EdgeId edge, EdgeCheckpoint checkpoint) {
         return new LogPosition(edge, checkpoint.getRead(), Watermarks.of(checkpoint.getReadWatermarks()));
     }

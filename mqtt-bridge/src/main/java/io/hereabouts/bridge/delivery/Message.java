@@ -31,7 +31,11 @@ public record Message(
     private static final int MAX_QOS = 2;
     static final int MAX_FIELD_BYTES = 65_535;
 
-    /** @throws UndecodableException if no PUBLISH can carry it: others can write to Kafka, too */
+    /**
+     * Validates a publication, because any Kafka producer may have written it.
+     *
+     * @throws UndecodableException if no PUBLISH packet can carry the publication
+     */
     public static Message of(String key, Publication publication, int hops) throws UndecodableException {
         try {
             requireText(TopicName.parse(publication.getTopic()).value());
@@ -88,23 +92,23 @@ public record Message(
         return Keys.isEntity(key);
     }
 
-    /** Whether it has an entity, a location or a geofence. */
+    /** Whether the message has an entity, a location or a geofence. */
     boolean isSpatial() {
         return hasEntity() || location != null || geofence != null;
     }
 
-    /** When it was at its location, or else when it happened; milliseconds since 1970. */
+    /** The time of the message's location, or else its event time, in milliseconds since 1970. */
     long time() {
         LonLat at = publication.getLocation();
         return at == null || at.getTime() == null ? publication.getEventTime() : at.getTime();
     }
 
-    /** The same, so that it is delivered with the user property {@code event-time}. */
+    /** Returns an equal message that is delivered with the user property {@code event-time}. */
     Message withEventTime(UserPropertyNames names) {
         return new Message(key, EventTimeProperty.ensured(publication, names), hops, location, geofence);
     }
 
-    /** As content filters see it. */
+    /** The message as input for content filters. */
     public ContentFilter.Input content() {
         return new ContentFilter.Input(
                 publication.getTopic(),

@@ -8,7 +8,7 @@ import io.hereabouts.schemas.geometry.GeofenceCodec;
 /** Reads the geofences of messages. The last ones are cached, because publishers repeat them. Thread-safe. */
 public final class MessageFences {
 
-    /** Characters of all cached geofences; polygons take some twenty times as many bytes. */
+    /** The total length of the cached geofences. A parsed polygon takes about twenty bytes for each character. */
     private static final int MAX_CHARACTERS = 1 << 20;
 
     private static final int ENTRY_CHARACTERS = 100;
@@ -22,9 +22,9 @@ public final class MessageFences {
     private MessageFences() {}
 
     /**
-     * An {@link Area}, or {@code AROUND}.
+     * Parses a geofence. The result is an {@link Area} or an {@code AROUND}.
      *
-     * @throws IllegalArgumentException saying what is wrong
+     * @throws IllegalArgumentException if the text is invalid, too complex, or an {@code ENTITY}
      */
     public static Geofence read(String text) {
         Geofence geofence;

@@ -21,8 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads messages that were kept as a {@link RecordRef}. Each log is read in the order of its offsets, once for all who
- * wait. Owned by the edge's thread.
+ * Loads messages that were kept as a {@link RecordRef}. Each log is read in the order of its offsets, and one read
+ * serves all requests for its records. Owned by the edge loop.
  */
 final class MessageLoader {
 
@@ -30,7 +30,7 @@ final class MessageLoader {
 
     private final DeliveryLog logs;
 
-    /** Has a log exactly while a read of it is under way. */
+    /** The open requests by log and offset. A log has an entry exactly while a read of it is under way. */
     private final Map<TopicPartition, NavigableMap<Long, List<Request>>> wanted = new HashMap<>();
 
     MessageLoader(DeliveryLog logs) {
@@ -79,7 +79,7 @@ final class MessageLoader {
         }
     }
 
-    /** A delivery, or a retained publication. */
+    /** Decodes a delivery or a retained publication. */
     private static Optional<Message> decode(TopicPartition log, ConsumerRecord<byte[], byte[]> record) {
         try {
             SpecificRecord value = record.value() == null ? null : Framing.decode(record.value());

@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
 /** A packet that an {@link Outbox} sends to its client. */
 public sealed interface Outbound {
 
-    /** 0 for a PUBLISH of QoS 0. */
+    /** The Packet Identifier; 0 for a PUBLISH of QoS 0. */
     int packetId();
 
     /**
@@ -48,21 +48,21 @@ public sealed interface Outbound {
             return new Publish(recipient, message, packetId, duplicate, expiresAt, names, count);
         }
 
-        /** Its RETAIN flag (MQTT 5.0 §3.3.1.3). */
+        /** The packet's RETAIN flag (MQTT 5.0 §3.3.1.3). */
         public boolean retain() {
             return recipient.retain() == RetainFlag.RETAINED
                     || (recipient.retain() == RetainFlag.AS_PUBLISHED
                             && message.publication().getRetain());
         }
 
-        /** Its Message Expiry Interval if it is written now, in seconds and at least 1; empty if it never expires. */
+        /** The remaining Message Expiry Interval in seconds, at least 1; empty if the message never expires. */
         public OptionalLong expiryInterval(long now) {
             return expiresAt == Long.MAX_VALUE
                     ? OptionalLong.empty()
                     : OptionalLong.of(Expiry.interval(expiresAt, now));
         }
 
-        /** Visits name and value of its user properties: the publisher's, then the edge's. */
+        /** Visits the name and value of each user property: first the publisher's, then those that the edge adds. */
         public void forEachUserProperty(BiConsumer<String, String> each) {
             Publication publication = message.publication();
             for (UserProperty property : publication.getUserProperties()) {
@@ -77,7 +77,7 @@ public sealed interface Outbound {
             if (message.hasEntity()) {
                 each.accept(names.entity(), message.key());
             }
-            // any other is among the publisher's properties, or is the client's state
+            // A location that is not marked as shown is already among the publisher's properties, or is private.
             if (message.location() != null && publication.getLocation().getShown()) {
                 each.accept(names.location(), message.location().toString());
             }

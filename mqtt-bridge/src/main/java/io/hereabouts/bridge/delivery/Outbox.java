@@ -13,31 +13,34 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one session its copies, with a sliding window of the client's Receive Maximum. Each copy that is offered is
- * delivered, dropped for one reason, or left to another member of its group.
+ * Sends the copies of one session, with a sliding window of the client's Receive Maximum. Each offered copy is
+ * delivered, dropped for exactly one reason, or left to another member of its shared subscription. The next PUBLISH
+ * after a loss tells the client how many messages it has lost.
  *
- * <p>A copy of QoS 1 or 2 keeps its payload only while the client keeps up; otherwise it is a {@link RecordRef}, and
- * loaded again when it is its turn. At QoS 2 a persistent session is stored before the PUBLISH, so that it is resent
- * with the same packet id after a crash, and again before the PUBREL, so that it is not resent after that (MQTT 5.0
- * §4.3.3). Has no I/O; time is an argument in milliseconds since 1970. Owned by the edge's thread.
+ * <p>A copy of QoS 1 or 2 keeps its payload only while the client keeps up. Otherwise only a {@link RecordRef} is kept,
+ * and the payload is loaded again when the copy is due.
+ *
+ * <p>At QoS 2, a persistent session is stored twice (MQTT 5.0 §4.3.3). The write before the PUBLISH ensures that the
+ * packet is resent with the same id after a crash. The write before the PUBREL ensures that it is not resent
+ * afterwards. Has no I/O; times are milliseconds since 1970. Owned by the edge loop.
  */
 public final class Outbox {
 
     /** Stores the session. */
     public interface Storage {
         /**
-         * Runs the task, later, when Kafka has the session as it is now; also if it ends or moves before that.
-         * {@link Outboxes#flush} has to follow.
+         * Runs the task once Kafka has the present state of the session, or once the session has ended or moved. The
+         * task never runs within this call. The implementation must call {@link Outboxes#flush} after the task.
          */
         void whenStored(Runnable task);
     }
 
-    /** Payloads of QoS 1 and 2 that one client may have in memory, and as are loaded for it at a time. */
+    /** The most memory that one client's payloads of QoS 1 and 2 may take. */
     private static final long MAX_LOADED_BYTES = 8L << 20;
 
     private static final long LOAD_BYTES = 1L << 20;
 
-    /** What may be on its way to the socket, and after how much the link is asked to report. */
+    /** The most bytes that may wait for the socket. The link reports its progress every {@link #REPORT_BYTES}. */
     private static final long MAX_UNWRITTEN_BYTES = 512L << 10;
 
     private static final long REPORT_BYTES = 64L << 10;
@@ -47,16 +50,17 @@ public final class Outbox {
     final SendWindow window = new SendWindow();
 
     /**
-     * The user who is charged for its memory; null without a security file. An outbox takes no more than remains
-     * available to that user, so there is always memory for the user's other clients.
+     * The user who is charged for this outbox's memory; null without a security file. An outbox holds no more payloads
+     * than remain available to that user, so there is always memory for the user's other clients.
      */
     @Nullable
     String user;
 
-    /** Up to where it has been offered its copies. */
     Progress progress;
 
-    /** Whether what a cursor says about its copies and progress is out of date, other than by new copies. */
+    /**
+     * Whether the stored cursor is out of date. New copies do not count, because a restored session finds them again.
+     */
     boolean changed;
 
     /** See {@link Link.Options#upgradesQos}. The last connection's choice also applies while the client is offline. */
@@ -71,7 +75,7 @@ public final class Outbox {
     /** The part of {@link #lost} that unacknowledged PUBLISH packets already report. */
     private long lostInFlight;
 
-    private final Outboxes all;
+    private final Outboxes outboxes;
     private final Deque<Copy> qos0 = new ArrayDeque<>(2);
     private @Nullable Connection connection;
     private @Nullable Storage storage;
@@ -80,7 +84,7 @@ public final class Outbox {
     private long queueBytes;
     private boolean loading;
 
-    /** What belongs to one link. */
+    /** The state that ends with a connection. */
     private static final class Connection {
         final Link link;
         final int window;
@@ -88,7 +92,9 @@ public final class Outbox {
         long unwrittenBytes;
         long unreportedBytes;
 
-        /** A queue that filled up while the client was offline does not mean that it is slow. */
+        /**
+         * False until the queue has been empty once, because a backlog from being offline does not make a client slow.
+         */
         boolean mayBeSlow;
 
         Connection(Link link, int maxWindow) {
@@ -102,27 +108,27 @@ public final class Outbox {
         }
     }
 
-    Outbox(String client, Progress progress, Outboxes all) {
+    Outbox(String client, Progress progress, Outboxes outboxes) {
         this.client = client;
         this.progress = progress;
-        this.all = all;
+        this.outboxes = outboxes;
         this.waiting = new CopyQueue(client);
     }
 
     /**
-     * Sends on this link from now on, first what is in flight.
+     * Starts sending on a link, beginning with the copies that are in flight.
      *
-     * @param persistent null if the session ends with the connection
+     * @param persistent stores the session; null if the session ends with the connection
      */
     public void connected(Link link, @Nullable Storage persistent, long now) {
         disconnected();
-        Connection opened = new Connection(link, all.limits.window());
+        Connection opened = new Connection(link, outboxes.limits.window());
         opened.mayBeSlow = isEmpty();
         connection = opened;
         storage = persistent;
         if (upgradesQos != link.options().upgradesQos()) {
             upgradesQos = link.options().upgradesQos();
-            all.fanOut.setUpgradesQos(client, upgradesQos);
+            outboxes.fanOut.setUpgradesQos(client, upgradesQos);
             if (persistent != null) {
                 // Nothing else may cause a write, and the choice has to survive a crash.
                 persistent.whenStored(() -> {});
@@ -132,7 +138,7 @@ public final class Outbox {
         pumpAndFlush(now);
     }
 
-    /** Sends nothing more, and keeps no payloads. */
+    /** Stops sending, drops the copies of QoS 0, and frees all payloads. */
     public void disconnected() {
         if (connection == null) {
             return;
@@ -140,7 +146,7 @@ public final class Outbox {
         flush();
         connection = null;
         while (!qos0.isEmpty()) {
-            all.dropped(removeQos0(), DropReason.OFFLINE);
+            outboxes.dropped(removeQos0(), DropReason.OFFLINE);
         }
         window.copies().forEach(this::unload);
         waiting.front().forEach(this::unload);
@@ -152,7 +158,7 @@ public final class Outbox {
             offerQos0(copy, message);
         } else if (makeSpaceFor(copy, now)) {
             long bytes = loadedBytes + copy.ref.loadedBytes();
-            boolean fits = loadedBytes == 0 || bytes <= Math.min(MAX_LOADED_BYTES, all.payloads.available(user));
+            boolean fits = loadedBytes == 0 || bytes <= Math.min(MAX_LOADED_BYTES, outboxes.payloads.available(user));
             if (connection != null && fits && waiting.hasSpaceInFront()) {
                 load(copy, message);
             }
@@ -163,12 +169,13 @@ public final class Outbox {
 
     private void offerQos0(Copy copy, Message message) {
         if (connection == null) {
-            all.dropped(copy, DropReason.OFFLINE);
+            outboxes.dropped(copy, DropReason.OFFLINE);
             return;
         }
         int bytes = copy.ref.loadedBytes();
-        while (!qos0.isEmpty() && qos0Bytes + bytes > Math.min(all.limits.bytes(), all.payloads.available(user))) {
-            boolean discardsOldest = all.limits.discardsOldest();
+        while (!qos0.isEmpty()
+                && qos0Bytes + bytes > Math.min(outboxes.limits.bytes(), outboxes.payloads.available(user))) {
+            boolean discardsOldest = outboxes.limits.discardsOldest();
             overflowed(discardsOldest ? removeQos0() : copy);
             if (!discardsOldest) {
                 return;
@@ -177,23 +184,23 @@ public final class Outbox {
         copy.message = message;
         qos0.add(copy);
         qos0Bytes += bytes;
-        all.payloads.add(user, bytes);
+        outboxes.payloads.add(user, bytes);
     }
 
     private Copy removeQos0() {
         Copy copy = qos0.remove();
         qos0Bytes -= copy.ref.loadedBytes();
-        all.payloads.add(user, -copy.ref.loadedBytes());
+        outboxes.payloads.add(user, -copy.ref.loadedBytes());
         return copy;
     }
 
     /** Enforces the limits on length and memory. Returns false if the new copy itself was dropped. */
     private boolean makeSpaceFor(Copy copy, long now) {
         Copy oldest = waiting.peek();
-        if (oldest == null || (waiting.size() + window.size() < all.limits.messages() && findMemory(now))) {
+        if (oldest == null || (waiting.size() + window.size() < outboxes.limits.messages() && findMemory(now))) {
             return true;
         }
-        if (all.limits.discardsOldest() || whyUndeliverable(oldest, now) != null) {
+        if (outboxes.limits.discardsOldest() || whyUndeliverable(oldest, now) != null) {
             dropOldest(now);
             return true;
         }
@@ -207,9 +214,9 @@ public final class Outbox {
      */
     private boolean findMemory(long now) {
         account();
-        long goal = Math.min(0, all.queues.available(user)) + CopyQueue.COPY_BYTES;
-        while (all.queues.available(user) < goal) {
-            Outbox longest = all.longestQueues.longerThan(this);
+        long goal = Math.min(0, outboxes.queues.available(user)) + CopyQueue.COPY_BYTES;
+        while (outboxes.queues.available(user) < goal) {
+            Outbox longest = outboxes.longestQueues.longerThan(this);
             if (longest == null) {
                 return false;
             }
@@ -228,7 +235,7 @@ public final class Outbox {
         if (reason == null) {
             overflowed(oldest);
         } else {
-            all.dropped(oldest, reason);
+            outboxes.dropped(oldest, reason);
         }
     }
 
@@ -236,18 +243,18 @@ public final class Outbox {
         if (copy.ref.expiresAt() <= now) {
             return DropReason.EXPIRED;
         }
-        return now - copy.ref.appendedAt() > all.retentionMillis ? DropReason.RETENTION : null;
+        return now - copy.ref.appendedAt() > outboxes.retentionMillis ? DropReason.RETENTION : null;
     }
 
     private void overflowed(Copy dropped) {
-        all.dropped(dropped, DropReason.CLIENT_QUEUE_FULL);
+        outboxes.dropped(dropped, DropReason.CLIENT_QUEUE_FULL);
         if (connection != null && connection.mayBeSlow && dropped.recipient.retain() != RetainFlag.RETAINED) {
             connection.mayBeSlow = false;
-            all.slow(connection.link);
+            outboxes.slow(connection.link);
         }
     }
 
-    /** Applies what a link reports; ignores a link that is not the present one. */
+    /** Applies the client's acknowledgements. Those of an earlier connection are ignored. */
     public void acknowledged(Link link, List<Acknowledgement> acknowledgements, long now) {
         Connection present = connection;
         if (present == null || !present.link.equals(link)) {
@@ -265,7 +272,7 @@ public final class Outbox {
 
     private void acknowledged(Copy copy, Acknowledgement.Kind kind) {
         if (copy.state == Copy.State.SENT) {
-            all.metrics.delivered(copy.recipient.qos());
+            outboxes.metrics.delivered(copy.recipient.qos());
         }
         confirmLossReport(copy);
         if (kind == Acknowledgement.Kind.RECEIVED) {
@@ -289,7 +296,7 @@ public final class Outbox {
             copy.storing = true;
             storage.whenStored(() -> {
                 copy.storing = false;
-                pump(all.clock.millis());
+                pump(outboxes.clock.millis());
             });
         }
     }
@@ -309,13 +316,13 @@ public final class Outbox {
         account();
     }
 
-    /** Keeps the budget of all queues up to date. */
+    /** Reports the present size of the queue to the shared budget and to {@link LongestQueues}. */
     void account() {
         if (waiting.bytes() != queueBytes) {
-            all.queues.add(user, waiting.bytes() - queueBytes);
+            outboxes.queues.add(user, waiting.bytes() - queueBytes);
             queueBytes = waiting.bytes();
         }
-        all.longestQueues.update(this);
+        outboxes.longestQueues.update(this);
     }
 
     private boolean sendQos0(Connection to, long now) {
@@ -325,10 +332,10 @@ public final class Outbox {
         Copy copy = removeQos0();
         DropReason failure = send(to, copy, now);
         if (failure == null) {
-            all.metrics.delivered(0);
+            outboxes.metrics.delivered(0);
             confirmLossReport(copy);
         } else {
-            all.dropped(copy, failure);
+            outboxes.dropped(copy, failure);
         }
         return true;
     }
@@ -344,8 +351,9 @@ public final class Outbox {
         if (copy.ref.expiresAt() <= now && !(waiting.isAtEndOfPage() && copy.needsLoading())) {
             drop(waiting.remove(), DropReason.EXPIRED);
         } else if (copy.needsLoading()) {
-            // payloads would pile up in the window while its next packet waits for storage
-            if (window.nextDue() == null || loadedBytes < Math.min(MAX_LOADED_BYTES, all.payloads.available(user))) {
+            // Without this limit, payloads would pile up in the window while its next packet waits for storage.
+            if (window.nextDue() == null
+                    || loadedBytes < Math.min(MAX_LOADED_BYTES, outboxes.payloads.available(user))) {
                 loadNext();
             }
             return false;
@@ -382,8 +390,8 @@ public final class Outbox {
         }
         withdrawLossReport(copy);
         if (copy.state == Copy.State.SENT && copy.recipient.qos() == 2) {
-            // the client may have it, and would take the next one with its packet id for a duplicate
-            all.dropped(copy, failure);
+            // The client may hold this packet id, and would discard the next message with that id as a duplicate.
+            outboxes.dropped(copy, failure);
             release(copy);
         } else {
             window.remove(copy);
@@ -392,7 +400,7 @@ public final class Outbox {
         return true;
     }
 
-    /** Returns why the copy cannot be sent; null if it is. */
+    /** Sends the copy and returns null, or returns why the copy cannot be sent. */
     private @Nullable DropReason send(Connection to, Copy copy, long now) {
         boolean duplicate = copy.state == Copy.State.SENT;
         if (Expiry.isTooLate(copy.ref.expiresAt(), copy.recipient.qos(), duplicate, now)) {
@@ -401,28 +409,28 @@ public final class Outbox {
         if (copy.message == null) {
             return DropReason.RETENTION;
         }
-        if (!duplicate && !all.fanOut.isInside(client, copy.message)) {
+        if (!duplicate && !outboxes.fanOut.isInside(client, copy.message)) {
             return DropReason.OUTSIDE_GEOFENCE;
         }
         CopyForm form = copy.recipient.form();
         if (!form.fits(copy.message)) {
             return DropReason.PACKET_TOO_LARGE;
         }
-        Message message = form.apply(copy.message, all.names);
+        Message message = form.apply(copy.message, outboxes.names);
         var packet = new Outbound.Publish(
                 copy.recipient,
-                to.link.options().wantsEventTimes() ? message.withEventTime(all.names) : message,
+                to.link.options().wantsEventTimes() ? message.withEventTime(outboxes.names) : message,
                 copy.packetId,
                 duplicate,
                 copy.ref.expiresAt(),
-                all.names);
+                outboxes.names);
         if (!to.accepts(packet)) {
             return DropReason.PACKET_TOO_LARGE;
         }
         write(to, lost == 0 ? packet : addLossReport(to, copy, packet));
         to.unwrittenBytes += copy.ref.loadedBytes();
         to.unreportedBytes += copy.ref.loadedBytes();
-        all.sent(packet, now);
+        outboxes.sent(packet, now);
         return null;
     }
 
@@ -453,7 +461,7 @@ public final class Outbox {
 
     private void write(Connection to, Outbound packet) {
         if (to.batch.isEmpty()) {
-            all.flushLater(this);
+            outboxes.flushLater(this);
         }
         to.batch.add(packet);
     }
@@ -474,7 +482,7 @@ public final class Outbox {
         to.unreportedBytes = 0;
         to.link.send(batch, () -> {
             to.unwrittenBytes -= bytes;
-            pumpAndFlush(all.clock.millis());
+            pumpAndFlush(outboxes.clock.millis());
         });
     }
 
@@ -484,7 +492,7 @@ public final class Outbox {
             return;
         }
         List<Copy> next = new ArrayList<>();
-        long free = Math.min(LOAD_BYTES, all.payloads.available(user));
+        long free = Math.min(LOAD_BYTES, outboxes.payloads.available(user));
         Iterator<Copy> copies = Stream.concat(
                         window.copies().stream().filter(copy -> copy.due), waiting.front().stream())
                 .filter(Copy::needsLoading)
@@ -495,7 +503,7 @@ public final class Outbox {
             free -= copy.ref.loadedBytes();
         }
         loading = true;
-        all.load(
+        outboxes.load(
                 next,
                 (copy, message) -> {
                     copy.missing = message.isEmpty();
@@ -505,27 +513,27 @@ public final class Outbox {
                 },
                 () -> {
                     loading = false;
-                    pumpAndFlush(all.clock.millis());
+                    pumpAndFlush(outboxes.clock.millis());
                 });
     }
 
     private void load(Copy copy, Message message) {
         copy.message = message;
         loadedBytes += copy.ref.loadedBytes();
-        all.payloads.add(user, copy.ref.loadedBytes());
+        outboxes.payloads.add(user, copy.ref.loadedBytes());
     }
 
     private void unload(Copy copy) {
         if (copy.message != null) {
             copy.message = null;
             loadedBytes -= copy.ref.loadedBytes();
-            all.payloads.add(user, -copy.ref.loadedBytes());
+            outboxes.payloads.add(user, -copy.ref.loadedBytes());
         }
     }
 
     private void drop(Copy copy, DropReason reason) {
         finish(copy);
-        all.dropped(copy, reason);
+        outboxes.dropped(copy, reason);
     }
 
     private void finish(Copy copy) {
@@ -564,28 +572,31 @@ public final class Outbox {
         return window.size() == 0 && waiting.size() == 0;
     }
 
-    /** Whether it is offered its copies from an earlier place than the edge has read, or from another edge's log. */
+    /** Whether the session reads behind the edge's consumer, or from another edge's log. */
     public boolean isCatchingUp() {
         return progress.catchingUp;
     }
 
     /**
-     * Whether a checkpoint at the beginning of the present {@linkplain Outboxes#nextRound round} would pass a copy, or
-     * fixes that its stored event state lacks.
+     * Whether the session needs a cursor of its own, because a checkpoint at the beginning of the present {@linkplain
+     * Outboxes#nextRound round} does not describe it. That checkpoint would skip an unacknowledged copy, an unreported
+     * loss, or locations that the stored event state lacks.
      */
     public boolean isLagging() {
         Copy oldest = window.size() > 0 ? window.copies().iterator().next() : waiting.peek();
-        return isCatchingUp() || detectsEvents() || lost > 0 || (oldest != null && oldest.round != all.round);
+        return isCatchingUp() || detectsEvents() || lost > 0 || (oldest != null && oldest.round != outboxes.round);
     }
 
-    /** Then it has to be offered all deliveries in one order, whatever their QoS. */
+    /**
+     * Whether the session subscribes to events. Such a session needs all deliveries in one order, whatever their QoS.
+     */
     boolean detectsEvents() {
-        return all.fanOut.events.areDetectedFor(client);
+        return outboxes.fanOut.events.areDetectedFor(client);
     }
 
-    /** Whether copies are gone, catching up has got further or there were events since {@link StoredOutbox#of}. */
+    /** Whether copies were completed, catching up has advanced, or events occurred since {@link StoredOutbox#of}. */
     public boolean hasChanged() {
-        return changed || all.fanOut.events.haveChanged(client);
+        return changed || outboxes.fanOut.events.haveChanged(client);
     }
 
     Outboxes.Backlog backlog() {

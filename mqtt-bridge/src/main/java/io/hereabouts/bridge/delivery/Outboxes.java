@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The outboxes of an edge's sessions, and what they share: memory, the loader, and the counting of outcomes. Has no
- * I/O. Owned by the edge's thread.
+ * I/O. Owned by the edge loop.
  */
 public final class Outboxes {
 
@@ -51,13 +51,13 @@ public final class Outboxes {
      */
     public record Drop(DropReason reason, int qos, long at) {}
 
-    /** Finds another receiver for what a member of a shared subscription did not get. */
+    /** Finds another member of a shared subscription for a message that the chosen member did not get. */
     public interface Reassigner {
         /**
-         * Passes the message on.
+         * Passes the message to another member.
          *
-         * @param here is given another member at this edge, if there is one
-         * @return completes when another edge has it or it is dropped; at once for a member here
+         * @param here receives the new recipient, if that member is at this edge
+         * @return completes at once for a member at this edge; otherwise when the message is rerouted or dropped
          */
         CompletableFuture<Void> reassign(Recipient left, Message message, Consumer<Recipient> here, long now);
     }
@@ -79,7 +79,7 @@ public final class Outboxes {
     private final MessageLoader loader;
     private final Reassigner shared;
     private final Map<String, Outbox> byClient = new HashMap<>();
-    private final Set<String> unlisted = new HashSet<>();
+    private final Set<String> needingCursor = new HashSet<>();
     private final List<Outbox> unflushed = new ArrayList<>();
     private final Deque<Copy> orphans = new ArrayDeque<>();
     private final Deque<OrphanedPage> orphanedPages = new ArrayDeque<>();
@@ -153,9 +153,9 @@ public final class Outboxes {
 
     void offer(Outbox outbox, Recipient recipient, RecordRef ref, Message message, long now) {
         if (!recipient.isReproducible() && recipient.qos() > 0) {
-            unlisted.add(outbox.client);
+            needingCursor.add(outbox.client);
         }
-        // a checkpoint of this edge does not keep the log of another, so such a copy makes the outbox lag
+        // This edge's checkpoint does not cover a copy from catching up, so such a copy must make the outbox lag.
         outbox.offer(new Copy(ref, recipient, outbox.isCatchingUp() ? Copy.RESTORED : round), message, now);
     }
 
@@ -192,12 +192,12 @@ public final class Outboxes {
     }
 
     /**
-     * The clients that were offered a copy since the last call which only their cursor can keep: a retained one, or one
-     * of a shared subscription.
+     * Returns the clients whose cursor must be written with the next commit, and forgets them. These clients were
+     * offered a retained or a shared copy, which a restored session could not find again in the deliveries.
      */
     public List<String> takeUnlisted() {
-        List<String> clients = List.copyOf(unlisted);
-        unlisted.clear();
+        List<String> clients = List.copyOf(needingCursor);
+        needingCursor.clear();
         return clients;
     }
 
@@ -267,7 +267,7 @@ public final class Outboxes {
         queues.add(null, CopyQueue.COPY_BYTES);
     }
 
-    /** A batch at a time, since their payloads have to be loaded. */
+    /** Passes orphaned copies to other members. Their payloads have to be loaded, so only one batch is under way. */
     private void reassign() {
         if (reassigning || !hasOrphan()) {
             return;
@@ -306,7 +306,7 @@ public final class Outboxes {
         return reassigning;
     }
 
-    /** Loads the messages of the copies, then passes each on, in order; it is empty if the log does not have it. */
+    /** Loads the messages of the copies and passes them on in order. A message is empty if the log no longer has it. */
     void load(List<Copy> copies, BiConsumer<Copy, Optional<Message>> each, Runnable done) {
         var messages = loader.load(copies.stream().map(copy -> copy.ref).toList());
         EdgeLoop.watch(CompletableFuture.allOf(messages.toArray(CompletableFuture<?>[]::new))
@@ -318,7 +318,7 @@ public final class Outboxes {
                 }));
     }
 
-    /** Measures the latency, but not of replayed publications, which no edge received, nor of retained ones. */
+    /** Records the latency of a packet. Replayed and retained publications have no meaningful latency. */
     void sent(Outbound.Publish packet, long now) {
         Publication publication = packet.message().publication();
         if (packet.duplicate()) {
@@ -333,7 +333,7 @@ public final class Outboxes {
 
     void dropped(Copy copy, DropReason reason) {
         if (reason == DropReason.OUTSIDE_GEOFENCE && copy.recipient.group() != null) {
-            // another member may be inside
+            // Another member may be inside the geofence.
             orphan(copy);
             reassign();
         } else {
@@ -366,7 +366,7 @@ public final class Outboxes {
         log.dropped(client, reason, cause, clock.millis());
     }
 
-    /** Disconnects a client that does not keep up, if that is configured. Its session stays, with what waits in it. */
+    /** Disconnects a client that does not keep up, if that is configured. The session and its queue remain. */
     void slow(Link link) {
         if (limits.disconnectsSlow()) {
             metrics.refused("connection", "slow");

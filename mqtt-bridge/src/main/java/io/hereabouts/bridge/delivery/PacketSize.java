@@ -11,7 +11,7 @@ final class PacketSize {
     /** MQTT's limit: a client with this Maximum Packet Size takes anything. */
     static final long MAX = 268_435_460L;
 
-    /** What a packet or a property begins with. */
+    /** The size of the byte that identifies a packet or a property. */
     private static final int TYPE = 1;
 
     private static final int LENGTH = 2;

@@ -3,25 +3,28 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.model.interest.EdgeId;
 import org.jspecify.annotations.Nullable;
 
-/** Up to where an {@link Outbox} has been offered its copies. Owned by the edge's thread. */
+/** The position up to which an {@link Outbox} has been offered its copies. Owned by the edge loop. */
 final class Progress {
 
-    /** Whose deliveries it follows. */
+    /** The edge whose deliveries the session follows. */
     EdgeId edge;
 
-    /** It is offered nothing from before this offset. Advances only while it is catching up. */
+    /** The session is offered no record before this offset. Advances only while the session is catching up. */
     long offset;
 
-    /** What it has had; null if its session began in this run of the edge. Advances only while it is catching up. */
+    /**
+     * The publications that the session has been offered; null if the session began in this run of the edge. Advances
+     * only while the session is catching up.
+     */
     final @Nullable Watermarks seen;
 
-    /** What it had had when it was restored. */
+    /** The publications that the session had already been offered when it was restored. */
     final @Nullable Watermarks restored;
 
-    /** Whether {@link CatchUp} reads for it, instead of the edge's consumer. */
+    /** Whether {@link CatchUp} reads for the session, instead of the edge's consumer. */
     boolean catchingUp;
 
-    /** When it began to catch up, in milliseconds since 1970: no other edge or run has sent it anything newer. */
+    /** When the session was restored, in milliseconds since 1970. No other edge or run has sent it a newer record. */
     long resumedAt;
 
     /** @param seen null for a new session; a restored one has to catch up */
@@ -41,7 +44,7 @@ final class Progress {
         return seen == null || (catchingUp ? seen.advance(routed.delivery()) : !seen.covers(routed.delivery()));
     }
 
-    /** As {@link #accept}, for a copy of QoS 0: that comes from the edge's consumer even while it is catching up. */
+    /** Whether a copy of QoS 0 is new. The edge's consumer offers such copies even to a session that is catching up. */
     boolean acceptsLive(Routed routed) {
         return restored == null ? routed.ref().offset() >= offset : !restored.covers(routed.delivery());
     }

@@ -23,7 +23,7 @@ public record Recipient(
         @Nullable Group group,
         CopyForm form) {
 
-    /** One that gets the publication as it is. */
+    /** Creates a recipient that gets the publication unchanged. */
     public Recipient(
             String client,
             int qos,
@@ -34,7 +34,7 @@ public record Recipient(
         this(client, qos, subscriptionIdentifiers, retain, group, new CopyForm("", names, List.of(), false));
     }
 
-    /** The same with events; a redacted copy has the names only in those. */
+    /** Returns this recipient with events. A redacted copy names its subscriptions only in the events. */
     Recipient with(String topicPrefix, List<String> events, boolean redacted) {
         return new Recipient(
                 client,
@@ -50,7 +50,7 @@ public record Recipient(
         return form.names();
     }
 
-    /** Whether the session's subscriptions and the deliveries alone say that it gets the publication. */
+    /** Whether a restored session would find this copy again, from its subscriptions and the deliveries alone. */
     boolean isReproducible() {
         return group == null && retain != RetainFlag.RETAINED;
     }

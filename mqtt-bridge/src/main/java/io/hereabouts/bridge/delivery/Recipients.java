@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Turns what a publication has matched and caused at one client into its copies: one for all subscriptions by user
- * properties, and one for each name, and each event, of those by topic. Owned by one thread.
+ * Combines the matches and events of one publication for one client into copies. All subscriptions that are defined by
+ * user properties share one copy. A named subscription ({@code hereabouts/in/…}) gets its own copy for each name and
+ * event, because these are part of the topic name. Owned by one thread.
  */
 final class Recipients {
 
@@ -35,7 +36,7 @@ final class Recipients {
         redacted = false;
     }
 
-    /** To be called in the order in which the client is to get them. */
+    /** Adds an event. The client gets events in the order of these calls. */
     void detected(Detected detected) {
         Subscription subscription = detected.subscription();
         String name = subscription.name().orElseThrow();

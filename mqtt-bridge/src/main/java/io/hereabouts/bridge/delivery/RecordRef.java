@@ -5,15 +5,16 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Where a message is stored, which is all that is kept of it while it waits for an offline or slow client.
+ * The position of a message in a log. Nothing else is kept of a message that waits for an offline or slow client.
  *
- * @param appendedAt timestamp of the record; tells it from another at its offset in a Kafka topic that was recreated
- * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE}
- * @param size of the record's value, in bytes
+ * @param appendedAt the record's timestamp, which distinguishes it from a record at the same offset of a recreated
+ *     topic
+ * @param expiresAt milliseconds since 1970, or {@link Long#MAX_VALUE} for never
+ * @param size the bytes of the record's value
  */
 public record RecordRef(TopicPartition log, long offset, long appendedAt, long expiresAt, int size) {
 
-    /** What the objects of a decoded message take besides its bytes. */
+    /** The memory that the objects of a decoded message take in addition to its bytes. */
     private static final int OVERHEAD_BYTES = 256;
 
     /** Refers to a record that holds the publication. */

@@ -29,8 +29,8 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
     }
 
     /**
-     * Reads a record once more, or one of another edge. Empty if it is no delivery, has no wanted handle, or cannot be
-     * read, which its edge reports.
+     * Decodes a record outside of its edge's consumer. The result is empty if the record is no delivery, has no wanted
+     * handle, or is invalid. Invalid records are not reported here, because that consumer reports them.
      */
     public static Optional<Routed> reread(
             TopicPartition log, ConsumerRecord<byte[], byte[]> record, LongPredicate wanted) {
@@ -48,7 +48,7 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
         }
     }
 
-    /** Only for one that has a location. */
+    /** The message as input for event detection. The message must have a location. */
     Fix fix() {
         Publication publication = message.publication();
         return new Fix(
@@ -60,7 +60,7 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
                 ref.offset());
     }
 
-    /** Where it is in the Kafka topic {@code publications}. */
+    /** The position of the publication in the Kafka topic {@code publications}. */
     public SourcePosition position() {
         return new SourcePosition(delivery.getGeneration(), delivery.getOffset());
     }

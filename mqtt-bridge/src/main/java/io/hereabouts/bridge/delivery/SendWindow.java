@@ -47,21 +47,21 @@ final class SendWindow {
         cancel(copy);
     }
 
-    /** The copy's next packet is to be written, after those that are due already. */
+    /** Schedules the copy's next packet after the packets that are already due. */
     void schedule(Copy copy) {
         cancel(copy);
         copy.due = true;
         due.add(copy);
     }
 
-    /** A new connection is to be sent everything again (MQTT 5.0 §4.4). */
+    /** Schedules all copies again, as a new connection requires (MQTT 5.0 §4.4). */
     void scheduleAll() {
         due.clear();
         due.addAll(inFlight.values());
         due.forEach(copy -> copy.due = true);
     }
 
-    /** No packet of the copy is due any more. */
+    /** Removes the copy's next packet from the schedule. */
     void cancel(Copy copy) {
         if (copy.due) {
             copy.due = false;
@@ -82,7 +82,7 @@ final class SendWindow {
         return inFlight.size();
     }
 
-    /** In the order of {@link #copies}; negative for those that the client has received. */
+    /** The packet ids in the order of {@link #copies}. An id is negated if the client has sent its PUBREC. */
     List<Integer> packetIds() {
         return inFlight.values().stream()
                 .map(copy -> copy.state == Copy.State.RECEIVED ? -copy.packetId : (int) copy.packetId)

@@ -14,17 +14,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link Outbox} as Kafka has it.
+ * The stored form of an {@link Outbox}.
  *
- * @param pages the framed {@link QueuePage}s by their numbers; the same array as long as a page exists
+ * @param pages the framed {@link QueuePage}s by their numbers; a page keeps its array, so comparing it is cheap
  */
 public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
 
     /**
-     * What is to be stored of an outbox. Linear in the pages, and in the copies that are not in one.
+     * Encodes an outbox. Only the two ends of the queue are encoded again; each page in between costs constant time.
      *
-     * @param consumed where the edge's consumer stands
-     * @param lagging false only if the outbox {@linkplain Outbox#isLagging is not}, and is stored again before it is
+     * @param consumed the position of the edge's consumer
+     * @param lagging may be false only if the outbox is not {@linkplain Outbox#isLagging lagging}; the caller must then
+     *     store the outbox again when it begins to lag
      */
     public static StoredOutbox of(Outbox outbox, LogPosition consumed, boolean lagging, DeliveryLog log) {
         CopyQueue waiting = outbox.waiting;
@@ -105,9 +106,9 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
     }
 
     /**
-     * The outbox again, which has to catch up.
+     * Decodes the outbox, which then has to catch up.
      *
-     * @param acknowledged the last checkpoint of the edge that has stored it; null if there is none
+     * @param acknowledged the last checkpoint of the edge that has stored the outbox; null if there is none
      */
     Outbox restore(String client, @Nullable LogPosition acknowledged, Outboxes all) throws UndecodableException {
         EdgeId edge = EdgeId.of(queue.getEdge());

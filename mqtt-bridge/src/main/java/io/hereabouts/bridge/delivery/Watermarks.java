@@ -16,7 +16,7 @@ public final class Watermarks {
 
     private static final int FIELDS = 3;
 
-    /** Generation and partition, sorted. */
+    /** The sorted source partitions, each with its generation in the upper 32 bits. */
     private long[] sources = {};
 
     private long[] offsets = {};
@@ -66,7 +66,7 @@ public final class Watermarks {
         return merged(this);
     }
 
-    /** New watermarks that cover what these or the others do. */
+    /** Returns new watermarks with the higher offset of each partition. */
     Watermarks merged(Watermarks other) {
         Watermarks merged = new Watermarks();
         merged.sources = sources.clone();

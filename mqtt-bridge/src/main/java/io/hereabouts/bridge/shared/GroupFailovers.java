@@ -22,10 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * Reroutes, in place of an edge that is down, what routers have sent it for groups that other edges have members of.
- * Rendezvous hashing chooses one of those edges for each group. It follows the deliveries of the edge that is down from
- * that edge's checkpoint on, and records in its own checkpoint how far it has come, so that neither another edge nor
- * the one that returns does it again. Has no I/O. Owned by the edge's thread.
+ * Reroutes the deliveries of shared subscriptions on behalf of an edge that is down. For each group, rendezvous hashing
+ * chooses one of the other edges that have members. The chosen edge reads the failed edge's deliveries from that edge's
+ * checkpoint on. It records its progress in its own checkpoint, so that no edge handles these deliveries again. Has no
+ * I/O. Owned by the edge loop.
  */
 final class GroupFailovers {
 
@@ -58,7 +58,7 @@ final class GroupFailovers {
                 .forEach(each -> rerouted.put(new Share(each.getEdge(), each.getGroup()), each.getOffset())));
     }
 
-    /** The offset of an edge's deliveries before which some edge has rerouted all for the group. */
+    /** The offset of an edge's deliveries up to which other edges have rerouted the group's publications. */
     long reroutedUpTo(String edge, long group) {
         return peers.registry().checkpoints().values().stream()
                 .flatMap(checkpoint -> checkpoint.value().getFailovers().stream())
@@ -67,7 +67,9 @@ final class GroupFailovers {
                 .reduce(rerouted.getOrDefault(new Share(edge, group), 0L), Math::max);
     }
 
-    /** For this edge's checkpoint: what the edges that were down have not passed yet. */
+    /**
+     * The failovers to store in this edge's checkpoint. A failover is forgotten once the failed edge has read past it.
+     */
     List<GroupFailover> progress() {
         rerouted.entrySet().removeIf(each -> peers.checkpoint(each.getKey().edge())
                 .map(last -> last.getRead() >= each.getValue())

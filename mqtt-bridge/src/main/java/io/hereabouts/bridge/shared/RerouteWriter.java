@@ -13,15 +13,15 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reroutes publications through the router, for another member of their group. A session that ends can leave many of
- * them: only some are in flight at a time, and the rest waits here, because others need the producer's buffer, too.
- * Owned by the edge's thread.
+ * Writes publications to Kafka again, so that a router sends them to another member of their group. An ended session
+ * can leave many publications. Only 4 MiB of them are in flight at a time, because publishers need the producer's
+ * buffer too. Owned by the edge loop.
  */
 final class RerouteWriter {
 
     private static final long MAX_BYTES = 4L << 20;
 
-    /** Brings a publication to the router again. */
+    /** Writes a rerouted publication to the Kafka topic {@code publications}. */
     public interface Sink {
         CompletableFuture<Void> reroute(int qos, String key, byte[] publication, RerouteHeader header);
     }
@@ -35,15 +35,14 @@ final class RerouteWriter {
     private final List<Waiting> retries = new ArrayList<>();
     private long inFlightBytes;
 
-    /** @param loop the edge's thread */
     RerouteWriter(Sink sink, Executor loop) {
         this.sink = sink;
         this.loop = loop;
     }
 
     /**
-     * Sends a publication. Completes when Kafka has it, however long that takes; fails if Kafka can never have it, and
-     * at QoS 0 if Kafka does not accept it at once.
+     * Writes a publication. The result completes when Kafka has acknowledged, however long that takes. It fails on an
+     * error that is not retriable, and at QoS 0 on any error.
      */
     public CompletableFuture<Void> reroute(int qos, String key, byte[] publication, RerouteHeader header) {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -52,7 +51,7 @@ final class RerouteWriter {
         return done;
     }
 
-    /** Retries what did not fit into the producer's buffer. */
+    /** Retries the publications that did not fit into the producer's buffer. */
     public void tick() {
         for (int i = retries.size() - 1; i >= 0; i--) {
             waiting.addFirst(retries.get(i));

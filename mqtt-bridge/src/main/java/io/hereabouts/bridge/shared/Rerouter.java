@@ -12,19 +12,18 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Sends publications to another edge of their group, and knows which of them Kafka does not have yet. Owned by the
- * edge's thread.
- */
+/** Sends publications to another edge of their group, and tracks the unacknowledged ones. Owned by the edge loop. */
 final class Rerouter {
 
     /** The offset of a publication that the edge's checkpoint need not wait for. */
     static final long NO_OFFSET = Long.MAX_VALUE;
 
-    /** Publications that may be on their way before the edge applies backpressure. */
+    /** How many reroutes may be pending before the edge applies backpressure. */
     private static final int MAX_PENDING = 8_000;
 
-    /** For each hop so far. One that comes back waits for its group's next edge, as when the only member moves. */
+    /**
+     * The delay for each previous hop. It gives a group time to appear at another edge, as when its only member moves.
+     */
     private static final long BACKOFF_MILLIS = 100;
 
     private record Delayed(long until, long number, Runnable send) {}
@@ -45,15 +44,15 @@ final class Rerouter {
     }
 
     /**
-     * Completes when Kafka has the publication, or it is dropped.
+     * Reroutes a publication. The result completes when Kafka has the publication, or when it is dropped.
      *
-     * @param tried the group's interest of the edge that has no member for it
-     * @param offset of its record in this edge's deliveries, or {@link #NO_OFFSET}
+     * @param tried the group's interest at the edge that has no member for the publication
+     * @param offset the record's offset in this edge's deliveries, or {@link #NO_OFFSET}
      */
     CompletableFuture<Void> reroute(Interest tried, Message message, long offset, long now) {
         int qos = message.publication().getQos();
         reroutedAt = now;
-        // routers end the way of one with a geofence after the last edge of the group
+        // A message with a geofence may visit every edge of the group. Routers drop it after the last edge.
         boolean fenced = message.geofence() != null;
         if (message.hops() >= (fenced ? Byte.MAX_VALUE : RerouteHeader.MAX_HOPS)) {
             metrics.dropped(DropReason.GROUP_GONE, qos);
@@ -99,17 +98,17 @@ final class Rerouter {
         writer.tick();
     }
 
-    /** The lowest offset of what is on its way; {@link #NO_OFFSET} if there is none. */
+    /** The lowest offset of a pending reroute; {@link #NO_OFFSET} if there is none. */
     long lowestPending() {
         return pendingByOffset.isEmpty() ? NO_OFFSET : pendingByOffset.firstKey();
     }
 
-    /** Completes when more may be read. */
+    /** Completes when the edge may read more deliveries. */
     CompletableFuture<Void> capacity() {
         return capacity;
     }
 
-    /** When something was last on its way, milliseconds since 1970; 0 for never. */
+    /** When a reroute was last pending, in milliseconds since 1970; 0 for never. */
     long busyAt(long now) {
         return pending > 0 ? now : reroutedAt;
     }

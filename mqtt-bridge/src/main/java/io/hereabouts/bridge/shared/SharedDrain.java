@@ -5,8 +5,8 @@ import io.hereabouts.bridge.subscription.SubscriptionStore;
 import java.time.Duration;
 
 /**
- * Keeps an edge that stops reading after its clients are gone, so that it reroutes what is still routed here for their
- * groups. Routers do not say when they have noticed, so the drain ends when nothing has come for a while.
+ * Delays the shutdown of an edge, so that it can reroute the publications that still arrive for its former members of
+ * shared subscriptions. Routers do not confirm that they have stopped sending, so the drain ends after a quiet second.
  */
 final class SharedDrain {
 
@@ -17,7 +17,7 @@ final class SharedDrain {
     private final SubscriptionStore store;
     private final Rerouter rerouter;
 
-    /** Of the edge's thread. */
+    /** Owned by the edge loop. */
     private long busyAt = -1;
 
     SharedDrain(EdgeRuntime runtime, SubscriptionStore store, Rerouter rerouter) {
@@ -26,9 +26,9 @@ final class SharedDrain {
         this.rerouter = rerouter;
     }
 
-    /** Not for the edge's thread. */
+    /** Blocks until the drain has ended. Must not be called on the edge loop. */
     void await() {
-        // once fenced, another process gets what is routed here
+        // A fenced edge has nothing to drain, because its successor reads the deliveries.
         if (!runtime.isFenced()
                 && runtime.loop().submit(store.subscriptions()::hasGroups).join()) {
             var unused = runtime.await(this::isQuiet, TIMEOUT);

@@ -23,15 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Finds another receiver for a publication of a shared subscription if the members at this edge do not get it. A router
- * may choose this edge before it knows that the last member has left, or while all members are offline: then the
- * publication is rerouted, through Kafka, to another edge of the group, if there is one. What a member had not
- * acknowledged when its session ended goes to another member here, or is rerouted. Has no I/O. Owned by the edge's
- * thread.
+ * Finds another receiver for a publication of a shared subscription if no member at this edge can take it. A router may
+ * choose this edge after the last member has left, or while all members are offline. The publication is then rerouted
+ * through Kafka to another edge of the group. When a member's session ends, its unacknowledged copies go to another
+ * member here, or are rerouted. Has no I/O. Owned by the edge loop.
  */
 public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.Reassigner {
 
-    /** For so long after a restart, publications stay here even if all members are offline: they are reconnecting. */
+    /** The time after a restart in which offline members keep their publications, because they are reconnecting. */
     private static final long RECONNECT_MILLIS = 30_000;
 
     private final Subscriptions subscriptions;
@@ -79,7 +78,9 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
                 restarted ? runtime.now() + RECONNECT_MILLIS : 0);
     }
 
-    /** For a field edge, whose groups have no members elsewhere: what none of them can take is dropped. */
+    /**
+     * Creates the shared subscriptions of a field edge. It cannot reroute, so it drops what no local member can take.
+     */
     public static SharedSubscriptions local(
             EdgeRuntime runtime, Peers peers, FanOut fanOut, Subscriptions subscriptions, DeliveryLog logs) {
         RerouteWriter.Sink nowhere =
@@ -90,8 +91,8 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
     }
 
     /**
-     * Reroutes a publication for groups that have no member here. If it was not rerouted before, also for groups of
-     * which no member is connected here.
+     * Reroutes a publication for the groups that have no member here. On its first hop, a publication is also rerouted
+     * for the groups whose members here are all offline.
      */
     @Override
     public List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now) {
@@ -116,7 +117,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
     }
 
     private boolean isServedHere(long handle, Message message, long now) {
-        // one with a geofence visits each edge once, so a member that is offline has to do
+        // A message with a geofence visits each edge only once, so even an offline member has to take it.
         boolean stays = message.hops() > 0 || now < reconnectedAt || message.geofence() != null;
         return hasMember(handle, message, !stays);
     }
@@ -153,7 +154,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
         return rerouter.lowestPending();
     }
 
-    /** Adds to the edge's checkpoint what other edges need to stand in for it, and it for them. */
+    /** Adds the edge's groups and the progress of its {@link GroupFailovers} to the edge's checkpoint. */
     public void describe(EdgeCheckpoint.Builder checkpoint) {
         checkpoint
                 .setGroups(List.copyOf(subscriptions.interestedGroups().keySet()))
