@@ -9,9 +9,12 @@ import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.QueuePage;
 import io.hereabouts.schemas.avro.QueuedCopy;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,6 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.io.BinaryDecoder;
+import org.apache.avro.io.DecoderFactory;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -71,33 +77,57 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
         }
     }
 
+    /**
+     * Decodes a framed {@link QueuePage}. The copies are read field by field, because restoring a session decodes its
+     * whole queue on the edge loop, and Avro's record reader would take about a second for each million.
+     */
     static List<Copy> decode(String client, ByteBuffer framed) throws UndecodableException {
-        QueuePage page = Framing.decode(framed, QueuePage.class);
+        byte[] bytes = new byte[framed.remaining()];
+        framed.duplicate().get(bytes);
+        if (Framing.schemaId(bytes) != SchemaIds.QUEUE_PAGE) {
+            throw new UndecodableException("queue page: unexpected schema id " + Framing.schemaId(bytes));
+        }
         try {
-            List<Kind> kinds =
-                    page.getKinds().stream().map(kind -> decode(client, kind)).toList();
-            List<Copy> copies = new ArrayList<>(page.getCopies().size());
-            long offset = 0;
-            long appendedAt = 0;
-            for (QueuedCopy copy : page.getCopies()) {
-                offset += copy.getOffset();
-                appendedAt += copy.getAppendedAt();
-                Kind kind = kinds.get(copy.getKind());
-                long expiresAt = copy.getLifetime() == null ? Long.MAX_VALUE : appendedAt + copy.getLifetime();
-                RecordRef ref = new RecordRef(kind.log(), offset, appendedAt, expiresAt, copy.getSize());
+            BinaryDecoder in = DecoderFactory.get()
+                    .binaryDecoder(bytes, Framing.HEADER_BYTES, bytes.length - Framing.HEADER_BYTES, null);
+            GenericDatumReader.skip(QueuePage.getClassSchema().getField("kinds").schema(), in);
+            // The kinds followed by a zero byte are a valid page without copies.
+            byte[] head = Arrays.copyOf(bytes, bytes.length - in.inputStream().available() + 1);
+            head[head.length - 1] = 0;
+            return readCopies(
+                    in,
+                    Framing.decode(head, QueuePage.class).getKinds().stream()
+                            .map(kind -> decode(client, kind))
+                            .toList());
+        } catch (IOException | RuntimeException e) {
+            throw new UndecodableException("queue page: " + e);
+        }
+    }
+
+    private static List<Copy> readCopies(BinaryDecoder in, List<Kind> kinds) throws IOException {
+        List<Copy> copies = new ArrayList<>();
+        long offset = 0;
+        long appendedAt = 0;
+        for (long block = in.readArrayStart(); block > 0; block = in.arrayNext()) {
+            for (long i = 0; i < block; i++) {
+                Kind kind = kinds.get(in.readInt());
+                offset += in.readLong();
+                appendedAt += in.readLong();
+                long expiresAt = in.readIndex() == 0 ? Long.MAX_VALUE : appendedAt + in.readLong();
+                RecordRef ref = new RecordRef(kind.log(), offset, appendedAt, expiresAt, in.readInt());
                 copies.add(new Copy(ref, kind.recipient(), Copy.RESTORED));
             }
-            return copies;
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new UndecodableException("queue page: " + e.getMessage());
         }
+        return copies;
     }
 
     private static Page summarize(byte[] framed, Collection<Copy> copies) {
         Map<String, Long> needs = new HashMap<>();
         int[] unsharedByQos = new int[3];
         for (Copy copy : copies) {
-            needs.merge(copy.ref.log().topic(), copy.ref.offset(), Math::min);
+            if (copy.ref.offset() < needs.getOrDefault(copy.ref.log().topic(), Long.MAX_VALUE)) {
+                needs.put(copy.ref.log().topic(), copy.ref.offset());
+            }
             if (copy.recipient.group() == null) {
                 unsharedByQos[copy.recipient.qos()]++;
             }
