@@ -120,7 +120,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         runtime.afterStart(() -> thread.execute(() -> start(log, dispatcher, retained)));
         runtime.own(() -> CompletableFuture.runAsync(uplink::stop, thread).join());
         runtime.every(Peers.ROUND, () -> {
-            long needed = stored.lowestNeeded();
+            long needed = Math.min(stored.lowestNeeded(), dispatcher.lowestNeeded());
             thread.execute(() -> space.needed(needed));
         });
         runtime.watch(space);

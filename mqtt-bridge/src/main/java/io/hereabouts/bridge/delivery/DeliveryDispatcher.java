@@ -159,9 +159,14 @@ public final class DeliveryDispatcher {
         catchUp.advance();
     }
 
-    /** The lowest offset of the edge's deliveries that a session needs although its cursor names another edge. */
+    /**
+     * The lowest offset of the edge's deliveries that is needed although no stored cursor says so. A session that ends
+     * with its connection has no cursor, and the cursor of a session that is moving here names another edge.
+     */
     public long lowestNeeded() {
-        return catchUp.lowestNeeded();
+        return Math.min(
+                catchUp.lowestNeeded(),
+                outboxes.lowestUnstoredOffsetIn(logs.of(position.edge()).topic()));
     }
 
     /** Creates the outbox of a new session. */

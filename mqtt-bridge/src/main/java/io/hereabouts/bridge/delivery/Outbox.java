@@ -4,11 +4,13 @@ import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -597,6 +599,23 @@ public final class Outbox {
     /** Whether copies were completed, catching up has advanced, or events occurred since {@link StoredOutbox#of}. */
     public boolean hasChanged() {
         return changed || outboxes.fanOut.events.haveChanged(client);
+    }
+
+    /** The lowest offset of a Kafka topic that a copy refers to; {@link Long#MAX_VALUE} if there is none. */
+    long lowestOffsetIn(String topic) {
+        return LongStream.concat(
+                        Stream.of(window.copies(), waiting.front(), waiting.back())
+                                .flatMap(Collection::stream)
+                                .filter(copy -> copy.ref.log().topic().equals(topic))
+                                .mapToLong(copy -> copy.ref.offset()),
+                        waiting.pages().stream().mapToLong(page -> page.needs().getOrDefault(topic, Long.MAX_VALUE)))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Whether the session ends with its present connection, so that no cursor lists its copies. */
+    boolean isTransient() {
+        return connection != null && storage == null;
     }
 
     Outboxes.Backlog backlog() {

@@ -27,6 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -299,6 +300,18 @@ public final class Outboxes {
 
     private CompletableFuture<Void> reassign(Copy copy, Message message, long now) {
         return shared.reassign(copy.recipient, message, member -> offer(member, copy.ref, message, now), now);
+    }
+
+    /** The lowest offset of a Kafka topic that is needed by a copy which no cursor lists. Linear in the sessions. */
+    long lowestUnstoredOffsetIn(String topic) {
+        return LongStream.concat(
+                        byClient.values().stream()
+                                .filter(outbox -> outbox.isTransient() && !outbox.isEmpty())
+                                .mapToLong(outbox -> outbox.lowestOffsetIn(topic)),
+                        orphanedPages.stream()
+                                .mapToLong(each -> each.page.needs().getOrDefault(topic, Long.MAX_VALUE)))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Whether copies of ended sessions are on their way to other members. */

@@ -16,6 +16,7 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,6 +180,28 @@ class DeliveryDispatcherTest {
         edge.log.answer();
 
         assertThat(link.take()).isEqualTo(hasMoved ? List.of("m0", "m1") : List.of("m1"));
+    }
+
+    @Test
+    void shouldKeepTheDeliveriesThatASlowClientWithoutAStoredSessionNeeds() {
+        receive(1, 2);
+        Outbox outbox = dispatcher.open("slow");
+        RecordingLink link = connect(outbox, 1);
+        receive(LongStream.range(10, 10_010).toArray());
+
+        while (!link.packets.isEmpty()) {
+            var acknowledgements = link.packets.stream()
+                    .map(packet -> new Acknowledgement(Acknowledgement.Kind.COMPLETED, packet.packetId()))
+                    .toList();
+            link.packets.clear();
+            outbox.acknowledged(link, acknowledgements, 0);
+            edge.log.deleteBefore(EDGE, dispatcher.lowestNeeded());
+            link.write();
+            edge.log.answer();
+        }
+
+        assertThat(edge.count("delivered")).isEqualTo(10_000);
+        assertThat(dispatcher.lowestNeeded()).isEqualTo(Long.MAX_VALUE);
     }
 
     private Outbox caughtUp(String client) {
