@@ -14,17 +14,21 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.schemas.avro.Envelope;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.city.RealCity;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
+import io.hereabouts.testkit.process.Http;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -48,10 +53,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sinks and sources as processes, between a user's Kafka topics and a running stack. */
-@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConnectIT {
 
@@ -78,6 +83,65 @@ class ConnectIT {
     }
 
     @Test
+    void shouldWriteWhatCameWhileTheSinkWasStoppedAndReportWhatKafkaHasDeleted() throws Exception {
+        ChildProcess sink = stack.start("sink", "-t", "stopped/#", "--to", "stopped", "--create");
+        sink.terminate(TIMEOUT);
+        try (MqttTestClient witness = MqttTestClient.connected(stack.mqttPort(), "witness")) {
+            witness.subscribe("stopped/#", AT_LEAST_ONCE);
+            publisher.publish("stopped/a", AT_LEAST_ONCE, "too old");
+            await().atMost(TIMEOUT).until(() -> witness.received().size() == 1);
+            stack.deleteDeliveriesUpTo("too old");
+            publisher.publish("stopped/a", AT_LEAST_ONCE, "QoS 1", "entity", "d1");
+            publisher.publish("stopped/a", MqttQos.AT_MOST_ONCE, "QoS 0");
+            await().atMost(TIMEOUT).until(() -> witness.received().size() == 3);
+        }
+
+        sink = stack.restart(sink);
+
+        assertThat(values("stopped", 2)).containsExactlyInAnyOrder("QoS 1", "QoS 0");
+        awaitMetric(sink, "hereabouts_sink_messages_lost_total", 1);
+        assertThat(sink.output()).contains("has lost 1 so far");
+    }
+
+    @Test
+    void shouldPublishTheRecordsOfASource() throws Exception {
+        stack.create("readings", 1, Map.of());
+        stack.produce(List.of(record("readings", null, "d1", "{\"n\": 1}")));
+        try (MqttTestClient subscriber = MqttTestClient.connected(stack.mqttPort(), "subscriber")) {
+            subscriber.subscribe("readings/d1", AT_LEAST_ONCE);
+
+            source("readings", "--from", "readings");
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactly("{\"n\": 1}"));
+        }
+    }
+
+    /** The system property {@code sink.backlog} sets another number of publications. */
+    @Test
+    @Tag("slow")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void shouldWriteTwoMillionPublicationsThatCameWhileTheSinkWasStopped() throws Exception {
+        int count = Integer.getInteger("sink.backlog", 2_000_000);
+        Duration timeout = Duration.ofMinutes(8);
+        ChildProcess stopped = stack.start("sink", "-t", "backlog", "--to", "backlog", "--create");
+        stopped.terminate(TIMEOUT);
+        stack.publishNumbers("backlog", count);
+        await().atMost(timeout).until(() -> stack.queued() >= count);
+
+        Http sink = http(stack.restart(stopped));
+
+        await().atMost(timeout)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> sink.metrics().getOrDefault("hereabouts_sink_written_total", 0.0) >= count);
+        BitSet written = new BitSet(count);
+        stack.read("backlog", record -> written.set(Integer.parseInt(text(record.value()))));
+        assertThat(written.cardinality()).isEqualTo(count);
+        assertThat(sink.metrics()).containsEntry("hereabouts_sink_messages_lost_total", 0.0);
+    }
+
+    @Test
+    @Tag("slow")
     @Tag("real-data")
     void shouldWriteTheShareOfANeighborhoodFromKcatToKcat() throws Exception {
         Optional<Path> data = RealCity.data();
@@ -153,6 +217,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSendBadRecordsToDeadLettersAndGoOn() throws Exception {
         stack.create("bad.in", 1, Map.of());
         stack.create("bad.out", 1, Map.of("max.message.bytes", "2000"));
@@ -184,6 +249,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndCyclesButLetNoHeaderHideARecordFromASink() throws Exception {
         stack.create("audit.in", 1, Map.of());
         stack.create("audit.out", 1, Map.of());
@@ -201,6 +267,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotWriteToItsOwnInput() throws Exception {
         stack.create("loop", 1, Map.of());
         ChildProcess sink = sink("loop", "--to", "loop");
@@ -215,6 +282,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldWriteEnvelopesAndKeepTheEventTimeOfWhatWasQueued() throws Exception {
         ChildProcess json = stack.start(
                 "sink",
@@ -262,6 +330,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldWriteOnlyTheSubscriptionThatItWasLastStartedWith() throws Exception {
         String[] sink = {"sink", "--to", "changing", "--create", "-t", "old/#", "--content-filter", "payload.n > 0"};
         ChildProcess first = stack.start(sink);
@@ -293,6 +362,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSubscribeAgainWhenTheEdgeHasLostItsSession() throws Exception {
         try (FaultProxy proxy = FaultProxy.to("127.0.0.1", stack.mqttPort())) {
             ChildProcess sink = sink("lost", "--to", "lost", "--create", "-p", String.valueOf(proxy.port()));
@@ -312,6 +382,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRewindOnceForEachSince() throws Exception {
         stack.create("history", 1, Map.of("retention.ms", "-1"));
         stack.produce(IntStream.of(1, 2, 3)
@@ -341,6 +412,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     @Tag("chaos")
     void shouldLoseNothingThroughKillsAndAPartitionExpansion() throws Exception {
         stack.create("chaos.in", 3, Map.of());
@@ -409,6 +481,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayWhyItCannotStart() throws Exception {
         String mapping = mapping("any");
         assertFails(

@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.replay.kafka.KafkaPublicationSink;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Jvm;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,14 +26,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 
 /** A stack with the {@link SampleWorld}, and sinks and sources as processes that a user has started. */
 final class ConnectStack implements AutoCloseable {
@@ -40,6 +48,7 @@ final class ConnectStack implements AutoCloseable {
 
     private final Started started = new Started();
     private final Started processes = new Started();
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final Path directory;
     private final EmbeddedStack stack;
     private final KafkaConnection kafka;
@@ -49,8 +58,7 @@ final class ConnectStack implements AutoCloseable {
     ConnectStack(Path directory) throws Exception {
         this.directory = directory;
         Map<String, String> settings = Map.of("data", path("data"), "kafka.port", "0", "mqtt.port", "0");
-        this.stack = started.add(
-                EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry()));
+        this.stack = started.add(EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), meters));
         this.kafka = stack.wiring().kafka();
         this.admin = started.add(Admin.create(kafka.base("test")));
         Map<String, Object> oneInFlight = kafka.producer("test");
@@ -147,10 +155,66 @@ final class ConnectStack implements AutoCloseable {
 
     List<ConsumerRecord<byte[], byte[]>> records(String topic) {
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
-        try (TopicReader reader = TopicReader.open(kafka.consumer("test"))) {
-            reader.assign(topic).readToEnd(records::add);
-        }
+        read(topic, records::add);
         return records;
+    }
+
+    void read(String topic, Consumer<ConsumerRecord<byte[], byte[]>> each) {
+        try (TopicReader reader = TopicReader.open(kafka.consumer("test"))) {
+            reader.assign(topic).readToEnd(each);
+        }
+    }
+
+    /** Writes publications straight to Kafka. Their payloads count from 0, and their QoS alternates between 0 and 1. */
+    void publishNumbers(String topic, int count) throws Exception {
+        EntityId entity = EntityId.of("d1");
+        try (var publications = KafkaPublicationSink.open(kafka, stack.wiring().topics())) {
+            for (int i = 0; i < count; i++) {
+                String number = String.valueOf(i);
+                publications.send(
+                        entity,
+                        new Publication(
+                                topic,
+                                null,
+                                null,
+                                number,
+                                "test",
+                                "",
+                                i % 2,
+                                false,
+                                System.currentTimeMillis(),
+                                null,
+                                null,
+                                null,
+                                null,
+                                null,
+                                List.of(),
+                                ByteBuffer.wrap(bytes(number))));
+            }
+            publications.flush();
+        }
+    }
+
+    /** The number of copies that wait in all queues of the edge. */
+    double queued() {
+        return meters.get("hereabouts.edge.queued").gauge().value();
+    }
+
+    /** Deletes the edge's deliveries up to and including the one with this payload, as Kafka's retention would. */
+    void deleteDeliveriesUpTo(String payload) throws Exception {
+        String topic = admin.listTopics().names().get().stream()
+                .filter(name -> name.contains(".deliveries."))
+                .findAny()
+                .orElseThrow();
+        AtomicLong end = new AtomicLong();
+        read(topic, record -> {
+            if (text(record.value()).contains(payload)) {
+                end.set(record.offset() + 1);
+            }
+        });
+        admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(end.get())))
+                .all()
+                .get();
     }
 
     /** The records, once there are at least so many. */
