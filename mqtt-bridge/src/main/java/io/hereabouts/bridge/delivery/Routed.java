@@ -62,6 +62,6 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
 
     /** Where it is in the Kafka topic {@code publications}. */
     public SourcePosition position() {
-        return new SourcePosition(delivery.getGeneration(), delivery.getOffset());
+        return new SourcePosition(delivery.getGeneration(), delivery.getPartition(), delivery.getOffset());
     }
 }

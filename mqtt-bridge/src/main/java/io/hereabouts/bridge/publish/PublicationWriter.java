@@ -162,7 +162,7 @@ public final class PublicationWriter implements Publishing.Sink {
         sender.send(new ProducerRecord<>(to.topic, partition, keyBytes, publication, headers), (offset, failure) -> {
             to.ended();
             if (failure == null) {
-                callback.stored(sender, new SourcePosition(to.generation.number(), offset), done);
+                callback.stored(sender, new SourcePosition(to.generation.number(), partition, offset), done);
             } else {
                 done.completeExceptionally(failure);
             }

@@ -73,7 +73,7 @@ final class LastDeliveredPositions {
         Live live = all.get(key);
         return live != null
                 && live.arrival() > since
-                && live.position().compareTo(position) >= 0
+                && !live.position().isBefore(position)
                 && live.handles().contains(handle);
     }
 

@@ -25,7 +25,7 @@ final class Retained {
     private static final int OVERHEAD_BYTES = 320;
 
     private final RetainedKey key;
-    private final SourcePosition position;
+    private final RetainedVersion version;
     private final byte[] framed;
     private final RecordRef ref;
     private final @Nullable Location location;
@@ -34,7 +34,7 @@ final class Retained {
 
     private Retained(
             RetainedKey key,
-            SourcePosition position,
+RetainedVersion version,
             byte[] framed,
             RecordRef ref,
             Message message,
@@ -44,13 +44,13 @@ final class Retained {
         this.geofenceCharacters =
                 Objects.toString(message.publication().getGeofence(), "").length();
         this.key = key;
-        this.position = position;
+        this.version = version;
         this.framed = framed;
         this.ref = ref;
     }
 
     /** What a record of {@code retained} says; its value is not to be changed afterwards. */
-    public static Retained of(RetainedKey key, SourcePosition position, ConsumerRecord<byte[], byte[]> record)
+    public static Retained of(RetainedKey key, RetainedVersion version, ConsumerRecord<byte[], byte[]> record)
             throws UndecodableException {
         Message message = Message.of(key.entity(), Framing.decode(record.value(), Publication.class), 0);
         Publication publication = message.publication();
@@ -59,7 +59,7 @@ final class Retained {
         }
         TopicPartition log = new TopicPartition(record.topic(), record.partition());
         String user = UserHeader.read(record.headers());
-        return new Retained(key, position, record.value(), RecordRef.of(log, record, publication), message, user);
+        return new Retained(key, version, record.value(), RecordRef.of(log, record, publication), message, user);
     }
 
     /** The user who published it; null if it was written without a security file, or not by an edge. */
@@ -109,8 +109,10 @@ final class Retained {
 
     /** Where it is among all publications. */
     public SourcePosition position() {
-        return position;
+        return version.position();
     }
+
+RetainedVersion version() { return version; }
 
     /** Milliseconds since 1970, or {@link Long#MAX_VALUE}. */
     public long expiresAt() {
@@ -133,6 +135,6 @@ final class Retained {
 
     @Override
     public String toString() {
-        return key.topic() + " about " + key.entity() + " at " + position;
+        return key.topic() + " about " + key.entity() + " at " + position();
     }
 }

@@ -4,7 +4,6 @@ import io.hereabouts.bridge.neighborhood.Membership;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -141,10 +140,10 @@ final class RetainedFeed {
     }
 
     /** What was retained before this position is not retained any more. */
-    public void cleared(RetainedKey key, SourcePosition at) {
+    public void cleared(RetainedKey key, RetainedVersion clear) {
         Deque<Candidate> ofKey = waiting.get(key);
         if (ofKey != null) {
-            ofKey.removeIf(c -> c.retained.position().compareTo(at) < 0);
+            ofKey.removeIf(c -> c.retained.version().compare(clear, key) < 0);
             if (ofKey.isEmpty()) {
                 waiting.remove(key);
             }
@@ -201,7 +200,7 @@ final class RetainedFeed {
             }
         }
         return due.stream()
-                .sorted(Comparator.comparing(c -> c.retained.position()))
+                .sorted(Comparator.comparingLong(c -> c.retained.position().offset()))
                 .map(c -> new RetainedCandidate(c.retained, c.subscriptions, c.neighborhoods))
                 .toList();
     }

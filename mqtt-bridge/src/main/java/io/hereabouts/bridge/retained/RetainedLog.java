@@ -53,20 +53,20 @@ final class RetainedLog {
 
     private Change apply(RetainedKey key, ConsumerRecord<byte[], byte[]> record, RetainedFeed feed)
             throws UndecodableException {
-        SourcePosition position = SourcePosition.of(record.headers());
-        boolean isUnknown = position.equals(SourcePosition.UNKNOWN);
+        RetainedVersion version = RetainedVersion.of(record);
+        boolean isUnknown = version.position().equals(SourcePosition.UNKNOWN);
         if (record.value() == null && isUnknown) {
             table.forget(key);
             return Change.APPLIED;
         }
         if (record.value() == null) {
-            feed.cleared(key, position);
-            return table.clear(key, position);
+            feed.cleared(key, version);
+            return table.clear(key, version);
         }
         if (isUnknown) {
             throw new UndecodableException("its position in publications is missing");
         }
-        Retained next = Retained.of(key, position, record);
+        Retained next = Retained.of(key, version, record);
         Change change = table.put(next);
         if (change == Change.APPLIED) {
             feed.changed(next);
@@ -80,9 +80,9 @@ final class RetainedLog {
      */
     void rewrite(RetainedWriter writer) {
         for (RetainedKey key : outOfOrder) {
-            SourcePosition position = table.position(key);
-            if (position != null) {
-                writer.rewrite(key, position, table.get(key));
+            RetainedVersion version = table.version(key);
+            if (version != null) {
+                writer.rewrite(key, version, table.get(key));
             }
         }
         outOfOrder.clear();

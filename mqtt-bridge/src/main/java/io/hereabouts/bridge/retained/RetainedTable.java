@@ -2,7 +2,6 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -38,7 +37,7 @@ final class RetainedTable {
     private final SharedBudget memory;
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
     private final Map<String, List<RetainedKey>> byEntity = new HashMap<>();
-    private final Map<RetainedKey, SourcePosition> tombstones = new LinkedHashMap<>();
+    private final Map<RetainedKey, RetainedVersion> tombstones = new LinkedHashMap<>();
     private long tombstoneBytes;
 
     /** @param maxBytes of memory for new publications; those that Kafka has are loaded in any case */
@@ -49,7 +48,7 @@ final class RetainedTable {
     /** Takes note of a retained publication. */
     public Change put(Retained next) {
         RetainedKey key = next.key();
-        Change change = compare(key, next.position());
+        Change change = compare(key, next.version());
         if (change == Change.APPLIED) {
             removeTombstone(key);
             // in one step: a publisher must not take the update of a key for a new key
@@ -65,11 +64,11 @@ final class RetainedTable {
     }
 
     /** Takes note of a clear. */
-    public Change clear(RetainedKey key, SourcePosition position) {
-        Change change = compare(key, position);
+    public Change clear(RetainedKey key, RetainedVersion version) {
+        Change change = compare(key, version);
         if (change == Change.APPLIED) {
             remove(key);
-            addTombstone(key, position);
+            addTombstone(key, version);
         }
         return change;
     }
@@ -88,15 +87,15 @@ final class RetainedTable {
         for (Retained each : List.copyOf(all.values())) {
             if (each.expiresAt() <= now) {
                 remove(each.key());
-                addTombstone(each.key(), each.position());
+                addTombstone(each.key(), each.version());
             }
         }
     }
 
     /** The position of what stands under a key, be it a publication or a clear; for the changing thread. */
-    public @Nullable SourcePosition position(RetainedKey key) {
+    public @Nullable RetainedVersion version(RetainedKey key) {
         Retained retained = all.get(key);
-        return retained == null ? tombstones.get(key) : retained.position();
+        return retained == null ? tombstones.get(key) : retained.version();
     }
 
     /** All about an entity; for the changing thread. */
@@ -156,8 +155,8 @@ final class RetainedTable {
                 : Retained.bytes(key, framed);
     }
 
-    private void addTombstone(RetainedKey key, SourcePosition position) {
-        if (tombstones.put(key, position) == null) {
+    private void addTombstone(RetainedKey key, RetainedVersion version) {
+        if (tombstones.put(key, version) == null) {
             tombstoneBytes += Retained.bytes(key, 0);
         }
         Iterator<RetainedKey> eldest = tombstones.keySet().iterator();
@@ -173,9 +172,9 @@ final class RetainedTable {
         }
     }
 
-    private Change compare(RetainedKey key, SourcePosition next) {
-        SourcePosition before = position(key);
-        int order = before == null ? -1 : before.compareTo(next);
+    private Change compare(RetainedKey key, RetainedVersion next) {
+        RetainedVersion before = version(key);
+        int order = before == null ? -1 : before.compare(next, key);
         return order < 0 ? Change.APPLIED : order == 0 ? Change.SAME : Change.OLDER;
     }
 

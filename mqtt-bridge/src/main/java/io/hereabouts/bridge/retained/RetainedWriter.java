@@ -7,13 +7,14 @@ import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.Framing;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidOffsetException;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +71,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
                 done.completeExceptionally(new InvalidOffsetException("Kafka returned no offset for the publication"));
                 return;
             }
-            sender.send(record(key, at, time, clears ? null : publication, user), (offset, failure) -> {
+            sender.send(record(key, at.headers(), time, clears ? null : publication, user), (offset, failure) -> {
                 if (failure == null) {
                     done.complete(null);
                 } else {
@@ -85,9 +86,9 @@ final class RetainedWriter implements Publishing.RetainedSink {
      *
      * @param last null if nothing is retained
      */
-    void rewrite(RetainedKey key, SourcePosition at, @Nullable Retained last) {
+    void rewrite(RetainedKey key, RetainedVersion at, @Nullable Retained last) {
         var record =
-                last == null ? record(key, at, null, null, null) : record(key, at, null, last.framed(), last.user());
+                last == null ? record(key, at.headers(), null, null, null) : record(key, at.headers(), null, last.framed(), last.user());
         producer.send(record, (offset, failure) -> {
             if (failure != null) {
                 LOG.warn(
@@ -99,10 +100,10 @@ final class RetainedWriter implements Publishing.RetainedSink {
     }
 
     private ProducerRecord<byte[], byte[]> record(
-            RetainedKey key, SourcePosition at, @Nullable Long time, byte @Nullable [] value, @Nullable String user) {
+            RetainedKey key, List<Header> headers, @Nullable Long time, byte @Nullable [] value, @Nullable String user) {
         byte[] bytes = key.bytes();
         var record = new ProducerRecord<>(
-                topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, at.headers());
+                topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, headers);
         UserHeader.write(record.headers(), user);
         return record;
     }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.retained;
 
 import static io.hereabouts.bridge.retained.RetainedRecord.at;
 import static io.hereabouts.bridge.retained.RetainedRecord.kept;
+import static io.hereabouts.bridge.retained.RetainedRecord.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.delivery.Message;
@@ -220,7 +221,7 @@ class RetainedDeliveriesTest {
         byte[] framed = Framing.encode(Publication.newBuilder(RetainedRecord.publication("a", "x", null))
                 .setGeofence("CIRCLE (0 0," + " ".repeat(20_000) + "1)")
                 .build());
-        Retained fenced = Retained.of(retained.key(), at(1), RetainedRecord.record(framed));
+        Retained fenced = Retained.of(retained.key(), version(1), RetainedRecord.record(framed));
         List<Integer> sizes = new ArrayList<>();
 
         RetainedReader.inBatches(

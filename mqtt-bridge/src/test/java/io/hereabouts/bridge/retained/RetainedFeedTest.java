@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.retained;
 
-import static io.hereabouts.bridge.retained.RetainedRecord.at;
 import static io.hereabouts.bridge.retained.RetainedRecord.kept;
+import static io.hereabouts.bridge.retained.RetainedRecord.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.neighborhood.Membership;
@@ -129,8 +129,8 @@ class RetainedFeedTest {
         retain(kept("a/1", "in", 1));
         retain(kept("a/2", "in", 2, -1L));
         subscribed(S, 1);
-        table.clear(kept("a/1", "in", 3).key(), at(3));
-        feed.cleared(kept("a/1", "in", 3).key(), at(3));
+        table.clear(kept("a/1", "in", 3).key(), version(3));
+        feed.cleared(kept("a/1", "in", 3).key(), version(3));
         assertThat(due(9)).isEmpty();
         assertThat(feed.isWaiting()).isFalse();
     }

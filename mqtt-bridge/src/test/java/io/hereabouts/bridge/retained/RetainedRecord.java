@@ -27,8 +27,10 @@ final class RetainedRecord {
     }
 
     static SourcePosition at(long offset) {
-        return new SourcePosition(1, offset);
+        return new SourcePosition(1, 0, offset);
     }
+
+static RetainedVersion version(long offset) { return new RetainedVersion(at(offset), 0); }
 
     static Retained kept(String topic, String entity, long offset) {
         return kept(topic, entity, offset, null);
@@ -38,7 +40,7 @@ final class RetainedRecord {
         try {
             return Retained.of(
                     new RetainedKey(topic, entity),
-                    at(offset),
+                    version(offset),
                     record(Framing.encode(publication(topic, String.valueOf(offset), expirySeconds))));
         } catch (UndecodableException e) {
             throw new IllegalArgumentException(e);

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.retained;
 
 import static io.hereabouts.bridge.retained.RetainedRecord.at;
 import static io.hereabouts.bridge.retained.RetainedRecord.kept;
+import static io.hereabouts.bridge.retained.RetainedRecord.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,17 +27,17 @@ class RetainedTableTest {
         assertThat(table.put(kept("a", "e", 5))).isEqualTo(Change.APPLIED);
         assertThat(table.put(kept("a", "e", 4))).isEqualTo(Change.OLDER);
         assertThat(table.put(kept("a", "e", 5))).isEqualTo(Change.SAME);
-        assertThat(table.clear(KEY, at(3))).isEqualTo(Change.OLDER);
+        assertThat(table.clear(KEY, version(3))).isEqualTo(Change.OLDER);
         assertThat(table.ofEntity("e")).singleElement().hasToString("a about e at " + at(5));
     }
 
     @Test
     void shouldRememberAClearAgainstWhatIsOlder() {
         table.put(kept("a", "e", 5));
-        assertThat(table.clear(KEY, at(7))).isEqualTo(Change.APPLIED);
+        assertThat(table.clear(KEY, version(7))).isEqualTo(Change.APPLIED);
         assertThat(table.isEmpty()).isTrue();
         assertThat(table.put(kept("a", "e", 6))).isEqualTo(Change.OLDER);
-        assertThat(table.position(KEY)).isEqualTo(at(7));
+        assertThat(table.version(KEY)).isEqualTo(version(7));
         assertThat(table.put(kept("a", "e", 8))).isEqualTo(Change.APPLIED);
         assertThat(table.bytes()).isPositive();
         table.forget(KEY);
@@ -63,20 +64,20 @@ class RetainedTableTest {
 
         var record = RetainedRecord.record(framed);
         record.headers().add("user", "alice".getBytes(StandardCharsets.UTF_8));
-        table.put(Retained.of(KEY, RetainedRecord.at(6), record));
+        table.put(Retained.of(KEY, version(6), record));
         assertThat(table.growth("alice", KEY, framed.length)).isZero();
         assertThat(table.growth("bob", KEY, framed.length)).isEqualTo(table.bytes());
 
-        table.clear(KEY, RetainedRecord.at(7));
+        table.clear(KEY, version(7));
         assertThat(table.memory().available("alice")).isEqualTo(table.memory().available("bob"));
     }
 
     @Test
     void shouldNotTakeWhatIsNoPublicationToItsTopic() {
         byte[] framed = Framing.encode(RetainedRecord.publication("b", "x", null));
-        assertThatThrownBy(() -> Retained.of(KEY, at(1), RetainedRecord.record(framed)))
+        assertThatThrownBy(() -> Retained.of(KEY, version(1), RetainedRecord.record(framed)))
                 .isInstanceOf(UndecodableException.class);
-        assertThatThrownBy(() -> Retained.of(KEY, at(1), RetainedRecord.record(new byte[] {1, 2})))
+        assertThatThrownBy(() -> Retained.of(KEY, version(1), RetainedRecord.record(new byte[] {1, 2})))
                 .isInstanceOf(UndecodableException.class);
     }
 
@@ -94,7 +95,7 @@ class RetainedTableTest {
                 long offset = random.nextInt(100_000) * 100L + i % 100;
                 boolean clears = random.nextInt(4) == 0;
                 if (clears) {
-                    shuffled.clear(key, at(offset));
+                    shuffled.clear(key, version(offset));
                 } else {
                     shuffled.put(kept(key.topic(), key.entity(), offset));
                 }

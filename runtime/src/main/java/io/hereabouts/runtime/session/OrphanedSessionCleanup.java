@@ -142,7 +142,7 @@ public final class OrphanedSessionCleanup {
                 null,
                 key,
                 will.retainedValue(),
-                new SourcePosition(topics.generation().number(), offset).headers());
+                new SourcePosition(topics.generation().number(), will.record().partition(), offset).headers());
     }
 
     /** Returns when Kafka has all of them. */

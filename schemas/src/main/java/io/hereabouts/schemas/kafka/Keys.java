@@ -93,14 +93,14 @@ public final class Keys {
     }
 
     /**
-     * Key in {@code publications} of the messages without entity on a topic name: U+0001, which no entity id has, and a
-     * hash of the topic name.
+     * Stands for the entity in the {@link RetainedKey} of a message without entity: U+0001, which no entity id has, and
+     * a hash of the topic name.
      */
     public static String withoutEntity(String topicName) {
         return NO_ENTITY + Long.toHexString(Rendezvous.hash(topicName));
     }
 
-    /** As {@link #withoutEntity}, for the located messages of one client, on whatever topic name. */
+    /** The key in {@code publications} of all messages without entity that one client publishes. */
     public static String ofPublisher(String client) {
         return withoutEntity("\0" + client);
     }

@@ -1,60 +1,63 @@
 package io.hereabouts.schemas.kafka;
 
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The position of a publication in {@code publications}. All publications about one entity are in one partition of a
- * generation, so positions order them as routers route them. A record of {@code retained}, tombstones included, has the
- * position as headers {@code generation} and {@code offset}, 8 bytes big endian each: several edges write under one
- * key, so the record that Kafka took last need not be what was published last. Immutable.
+ * The position of a publication in the Kafka topic {@code publications}. Each record of {@code retained}, including a
+ * tombstone, carries this position in the headers {@code generation}, {@code partition} and {@code offset}, 8 bytes big
+ * endian each. Several edges write under one key, so the last record need not be the last publication. Immutable.
  *
- * @param generation of {@code publications}
- * @param offset in the partition of the entity
+ * @param partition {@link #PARTITION_OF_KEY} in a record that version 1.0.0 has written
  */
-public record SourcePosition(long generation, long offset) implements Comparable<SourcePosition> {
+public record SourcePosition(int generation, int partition, long offset) {
 
-    /** Before every publication: the position of a record that does not say where it comes from. */
-    public static final SourcePosition UNKNOWN = new SourcePosition(0, -1);
+    /** Stands for the partition that {@link RetainedKey#entity} hashes to. */
+    public static final int PARTITION_OF_KEY = -1;
+
+    /** The position of a record without these headers. */
+    public static final SourcePosition UNKNOWN = new SourcePosition(0, PARTITION_OF_KEY, -1);
 
     private static final String GENERATION = "generation";
+    private static final String PARTITION = "partition";
     private static final String OFFSET = "offset";
-    private static final Comparator<SourcePosition> ORDER =
-            Comparator.comparingLong(SourcePosition::generation).thenComparingLong(SourcePosition::offset);
 
-    /** As headers of a record. */
+    /** Encodes this position as record headers. */
     public List<Header> headers() {
-        return List.of(header(GENERATION, generation), header(OFFSET, offset));
+        return List.of(header(GENERATION, generation), header(PARTITION, partition), header(OFFSET, offset));
     }
 
-    /** What the headers of a record say; {@link #UNKNOWN} if one is missing or has not 8 bytes. */
+    /** Decodes record headers. Returns {@link #UNKNOWN} if the generation or the offset is missing or malformed. */
     public static SourcePosition of(Headers headers) {
-        byte[] generation = value(headers.lastHeader(GENERATION));
-        byte[] offset = value(headers.lastHeader(OFFSET));
-        return generation.length != Long.BYTES || offset.length != Long.BYTES
+        long generation = number(headers, GENERATION, -1);
+        long offset = number(headers, OFFSET, -1);
+        return generation < 0 || offset < 0
                 ? UNKNOWN
-                : new SourcePosition(
-                        ByteBuffer.wrap(generation).getLong(),
-                        ByteBuffer.wrap(offset).getLong());
+                : new SourcePosition((int) generation, (int) number(headers, PARTITION, PARTITION_OF_KEY), offset);
     }
 
-    private static byte[] value(@Nullable Header header) {
+    /** Reads a header of 8 bytes, big endian. Returns {@code absent} if it is missing or has another length. */
+    public static long number(Headers headers, String name, long absent) {
+        Header header = headers.lastHeader(name);
         byte[] value = header == null ? null : header.value();
-        return value == null ? new byte[0] : value;
+        return value == null || value.length != Long.BYTES ? absent : ByteBuffer.wrap(value).getLong();
     }
 
-    private static Header header(String name, long value) {
-        return new RecordHeader(
-                name, ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+    /** Creates a header that {@link #number} reads. */
+    public static Header header(String name, long value) {
+        return new RecordHeader(name, ByteBuffer.allocate(Long.BYTES).putLong(value).array());
     }
 
-    @Override
-    public int compareTo(SourcePosition other) {
-        return ORDER.compare(this, other);
+    /** Whether the offsets of the two positions can be compared. */
+    public boolean isInPartitionOf(SourcePosition other) {
+        return generation == other.generation && partition == other.partition;
+    }
+
+    /** Whether routers route this position first. Different partitions of one generation have no order. */
+    public boolean isBefore(SourcePosition other) {
+        return generation < other.generation || (isInPartitionOf(other) && offset < other.offset);
     }
 }

@@ -31,19 +31,17 @@ class RetainedRecordsTest {
                 .isInstanceOf(UndecodableException.class);
     }
 
-    @Test
-    void shouldOrderByGenerationThenOffset() {
-        assertThat(List.of(
-                        SourcePosition.UNKNOWN,
-                        new SourcePosition(1, 0),
-                        new SourcePosition(1, 7),
-                        new SourcePosition(2, 3)))
-                .isSorted();
-    }
+@Test void shouldOrderByGenerationThenByOffsetWithinAPartition() {
+var position = new SourcePosition(1, 4, 7);
+assertThat(position.isBefore(new SourcePosition(1, 4, 8))).isTrue();
+assertThat(position.isBefore(new SourcePosition(2, 0, 3))).isTrue();
+assertThat(position.isBefore(new SourcePosition(1, 5, 8))).isFalse();
+assertThat(position.isBefore(position)).isFalse();
+}
 
     @Test
     void shouldTravelInHeaders() {
-        SourcePosition position = new SourcePosition(2, 1L << 40);
+        SourcePosition position = new SourcePosition(2, 5, 1L << 40);
 
         assertThat(SourcePosition.of(new RecordHeaders(position.headers()))).isEqualTo(position);
         assertThat(SourcePosition.of(new RecordHeaders())).isEqualTo(SourcePosition.UNKNOWN);
