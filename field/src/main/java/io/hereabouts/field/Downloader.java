@@ -92,11 +92,16 @@ final class Downloader {
             changes = edge.demands.changes();
             reconcile(edge.demands.all());
         }
+// The retained messages that came before a SUBACK must be in the journal before the subscriber is served.
+storeReceived();
         edge.demands.answer(asked::get);
         if (now >= reportAt) {
             reportAt = now + REPORT_MILLIS;
             report();
         }
+}
+
+private void storeReceived() {
         while (!unstored.isEmpty() && store(unstored.element())) {
             edge.thread.afterSync(unstored.remove()::acknowledge);
         }
@@ -185,6 +190,8 @@ final class Downloader {
             unstored.add(publish);
             return;
         }
+// A live message of QoS 0 must not overtake a retained message of QoS 1.
+storeReceived();
         if (!store(publish)) {
             edge.runtime.metrics().dropped(DropReason.REFUSED, 0);
         }

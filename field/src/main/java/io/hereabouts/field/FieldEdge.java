@@ -77,7 +77,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), new CpuQuotas());
         var shared = SharedSubscriptions.local(runtime, stored.peers(), fanOut, subscriptions, log);
         var outboxes = new Outboxes(config.edge(), runtime.metrics(), runtime.clock(), log, fanOut, shared);
-        var retained = new RetainedMessages(runtime, journal, router, outboxes);
+        var retained = new RetainedMessages(runtime, journal, log, router, outboxes);
         var position = stored.checkpoint()
                 .orElseGet(() -> new LogPosition(config.edge().edge(), store.end(), new Watermarks()));
         var dispatcher = new DeliveryDispatcher(

@@ -18,6 +18,8 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,12 +54,15 @@ final class JournalLog implements DeliveryLog {
     /** @param next the offset after them */
     private record Rows(List<Parsed> parsed, long next) {}
 
+private record Waiter(long offset, CompletableFuture<Void> dispatched) {}
+
     private final EdgeRuntime runtime;
     private final JournalThread thread;
     private final JournalStore store;
     private final LocalRouter router;
 
     // of the journal's thread
+    private final Deque<Waiter> waiters = new ArrayDeque<>();
     private long fed;
     private boolean feeding;
 
@@ -120,11 +125,23 @@ final class JournalLog implements DeliveryLog {
                         fed = rows.next;
                         feeding = false;
                         space.dispatched(fed);
+completeWaiters();
                     });
                 }
             }));
         });
     }
+
+/** Completes, on the journal's thread, when all that is in the journal now has been dispatched. Thread-safe. */
+CompletableFuture<Void> whenDispatched() {
+CompletableFuture<Void> dispatched = new CompletableFuture<>();
+thread.execute(() -> { waiters.add(new Waiter(store.end(), dispatched)); completeWaiters(); });
+return dispatched;
+}
+
+private void completeWaiters() {
+while (!waiters.isEmpty() && waiters.element().offset <= fed) { waiters.remove().dispatched.complete(null); }
+}
 
     private void dispatch(Parsed parsed, DeliveryDispatcher dispatcher, RetainedMessages retained) {
         String recipient = parsed.relayed.getRecipient();

@@ -1,35 +1,53 @@
 package io.hereabouts.field;
 
+import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
+import io.hereabouts.bridge.retained.RetainedIndex;
+import io.hereabouts.bridge.retained.RetainedMessage;
+import io.hereabouts.bridge.retained.RetainedSender;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.bridge.subscription.SubscriptionListener;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Sends new subscriptions the retained publications that the journal has pinned: the last of each topic name and
- * entity, whoever has published it. One that the uplink sends for a new subscription comes a moment after the SUBACK.
- * Owned by the edge's thread.
+ * entity, whoever has published it. A retained message that the uplink sends later goes to all matching subscriptions.
+ * Owned by the edge loop.
  */
-final class RetainedMessages implements SubscriptionListener {
-    private static final int SEND = 0;
+final class RetainedMessages implements RetainedSource {
     private static final int SEND_IF_NEW = 1;
 
-    private record Retained(JournalLog.Parsed parsed, Routed routed) {}
+    private static final class Retained extends RetainedMessage {
+final JournalLog.Parsed parsed;
+final Routed routed;
+
+Retained(JournalLog.Parsed parsed, Routed routed) { this.parsed = parsed; this.routed = routed; }
+
+@Override protected RecordRef ref() { return routed.ref(); }
+
+@Override protected Message message() { return routed.message(); }
+}
 
     private final EdgeRuntime runtime;
+private final JournalLog log;
     private final LocalRouter router;
     private final Outboxes outboxes;
-    private final Map<RetainedKey, Retained> byKey = new LinkedHashMap<>();
+    private final RetainedIndex<Retained> byKey = new RetainedIndex<>();
 
     /** To be called before the journal's thread runs anything. */
-    RetainedMessages(EdgeRuntime runtime, FieldJournal journal, LocalRouter router, Outboxes outboxes) {
+    RetainedMessages(EdgeRuntime runtime, FieldJournal journal, JournalLog log, LocalRouter router, Outboxes outboxes) {
+this.log = log;
         this.runtime = runtime;
         this.router = router;
         this.outboxes = outboxes;
@@ -70,27 +88,19 @@ final class RetainedMessages implements SubscriptionListener {
         }
     }
 
-    @Override
-    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
-        boolean isNew = replaced == null || !replaced.constraint().demandsSame(subscription.constraint());
-        int handling = subscription.options().retainHandling();
-        if (subscription.isShared() || (handling != SEND && !(handling == SEND_IF_NEW && isNew))) {
-            return;
-        }
-        List<Retained> matching = byKey.values().stream()
-                .filter(each -> subscription
-                                .topicFilter()
-                                .matches(each.parsed.publication().getTopic())
-                        && router.isIn(subscription.neighborhood(), each.parsed))
-                .toList();
-        // what has replaced one by then was delivered live
-        afterSuback.execute(() -> {
-            matching.stream()
-                    .filter(each -> each.equals(byKey.get(key(each.parsed))))
-                    .forEach(each -> offer(subscription, each));
-            outboxes.flush();
-        });
-    }
+@Override public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
+SubscriptionTable table = router.subscriptions.table();
+Set<Subscription.Key> wanting = granted.stream().filter(each -> RetainedSender.wantsRetained(each, table.get(each.key()))).map(Subscription::key).collect(Collectors.toCollection(HashSet::new));
+// An acknowledged message may not be dispatched yet. A journal that cannot sync must not block the SUBSCRIBE.
+return log.whenDispatched().completeOnTimeout(null, 1, TimeUnit.SECONDS).thenApplyAsync(dispatched -> new RetainedSender(table, outboxes, runtime.loop(), served -> wanting.remove(served.key()) ? matching(served) : List.of()), runtime.loop());
+}
+
+private List<Retained> matching(Subscription subscription) {
+long now = runtime.now();
+return byKey.matching(subscription.topicFilter(), Integer.MAX_VALUE).stream()
+ .filter(each -> each.ref().expiresAt() > now && router.isIn(subscription.neighborhood(), each.parsed))
+ .sorted(Comparator.comparingLong(each -> each.ref().offset())).toList();
+}
 
     private void offer(Subscription subscription, Retained retained) {
         Routed routed = retained.routed;

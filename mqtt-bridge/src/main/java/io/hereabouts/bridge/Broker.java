@@ -17,7 +17,7 @@ import io.hereabouts.bridge.session.SessionAuthorizer;
 import io.hereabouts.bridge.session.SessionStore;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
-import io.hereabouts.bridge.subscription.SubscriptionListener;
+import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.WillWriter;
@@ -57,7 +57,7 @@ public final class Broker {
             Subscriptions subscriptions,
             DeliveryDispatcher dispatcher,
             SharedSubscriptions shared,
-            SubscriptionListener retained,
+            RetainedSource retained,
             SessionStore store,
             BooleanSupplier storeDown) {
         this.runtime = runtime;
@@ -72,7 +72,7 @@ public final class Broker {
                 table, subscriptions, dispatcher, shared, wills, List.of(authorizer, statuses, named));
         this.sessions = new Sessions(runtime, store, features, storeDown);
         this.subscribing = new SubscriptionService(
-                runtime, subscriptions, sessions.storage(), List.of(statuses, retained, named, authorizer));
+                runtime, subscriptions, sessions.storage(), retained, List.of(statuses, named, authorizer));
         named.follow(subscribing);
         authorizer.follow(sessions);
         this.clients =

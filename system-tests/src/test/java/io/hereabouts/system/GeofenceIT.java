@@ -508,10 +508,11 @@ class GeofenceIT {
         assertReceived(outside);
 
         retain(local, "again");
+        assertThat(next(outside)).isEqualTo("again");
         inside.subscribe(topic, QOS_1);
         assertThat(next(inside)).isEqualTo("again");
         await().until(() ->
-                stack.meters.get("hereabouts.edge.retained").gauges().stream().allMatch(gauge -> gauge.value() == 0));
+                stack.meters.get("hereabouts.edge.retained").gauges().stream().allMatch(gauge -> gauge.value() == 1));
         assertReceived(inside);
     }
 

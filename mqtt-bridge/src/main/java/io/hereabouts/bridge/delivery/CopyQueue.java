@@ -29,6 +29,9 @@ final class CopyQueue {
     private long pageBytes;
     private int size;
 
+    /** How many copies have left at the head, less those that were inserted there. */
+    long headIndex;
+
     CopyQueue(String client) {
         this.client = client;
     }
@@ -84,7 +87,14 @@ final class CopyQueue {
     /** Removes the copy that {@link #peek} has returned. */
     Copy remove() {
         size--;
+        headIndex++;
         return front.remove();
+    }
+
+    void addFirst(Copy copy) {
+        size++;
+        headIndex--;
+        front.addFirst(copy);
     }
 
     int size() {

@@ -3,11 +3,13 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,12 +88,15 @@ public final class DeliveryDispatcher {
         }
         boolean isOfThisRun = routed.ref().offset() >= startOffset;
         List<Long> handles = delivery.getHandles();
+        Predicate<Subscription> included = subscription -> true;
         for (DeliveryInterceptor interceptor : interceptors) {
+            Predicate<Subscription> restriction = interceptor.restrict(routed, now);
+            included = restriction == null ? included : included.and(restriction);
             handles = interceptor.intercept(
                     routed, handles, isOfThisRun && routed.message().hops() == 0, now);
         }
         List<Detected> events = outboxes.fanOut.detect(handles, routed, client -> isNext(outboxes.of(client), routed));
-        List<Recipient> recipients = outboxes.fanOut.expand(handles, routed.message(), client -> true, events);
+        List<Recipient> recipients = outboxes.fanOut.expand(handles, routed.message(), included, events);
         if (recipients.isEmpty() && handles.size() == delivery.getHandles().size()) {
             outboxes.metrics.ignored("no_subscription");
         }

@@ -1,6 +1,9 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.subscription.Subscription;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A feature that sees each new delivery before its fan-out. Called on the edge's thread, in the order of their list.
@@ -15,4 +18,7 @@ public interface DeliveryInterceptor {
      * @param now milliseconds since 1970
      */
     List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now);
+
+    /** Returns a test for the subscriptions that may receive the delivery, or null if all may. */
+    default @Nullable Predicate<Subscription> restrict(Routed routed, long now) { return null; }
 }

@@ -67,15 +67,15 @@ public final class FanOut {
                 .toList();
     }
 
-    /** The same for some clients only, and with events. */
-    List<Recipient> expand(List<Long> handles, Message message, Predicate<String> clients, List<Detected> detected) {
+    /** The same for some subscriptions only, and with events. */
+    List<Recipient> expand(List<Long> handles, Message message, Predicate<Subscription> included, List<Detected> detected) {
         Publication publication = message.publication();
         List<Subscription> unshared = new ArrayList<>();
         List<Recipient> recipients = new ArrayList<>();
         for (long handle : handles) {
             List<Subscription> members = new ArrayList<>(0);
             forEachCandidate(handle, message, subscription -> {
-                if (clients.test(subscription.client()) && matches(subscription, message)) {
+                if (included.test(subscription) && matches(subscription, message)) {
                     (subscription.isShared() ? members : unshared).add(subscription);
                 }
             });

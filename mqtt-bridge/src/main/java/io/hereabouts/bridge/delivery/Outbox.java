@@ -44,6 +44,7 @@ public final class Outbox {
     final String client;
     final CopyQueue waiting;
     final SendWindow window = new SendWindow();
+    final Deque<Placeholder> placeholders = new ArrayDeque<>(0);
 
     /**
      * The user who is charged for its memory; null without a security file. An outbox takes no more than remains
@@ -63,6 +64,7 @@ public final class Outbox {
     private @Nullable Connection connection;
     private @Nullable Storage storage;
     private long qos0Bytes;
+    private long qos0HeadIndex;
     private long loadedBytes;
     private long queueBytes;
     private boolean loading;
@@ -156,6 +158,7 @@ public final class Outbox {
 
     private Copy removeQos0() {
         Copy copy = qos0.remove();
+        qos0HeadIndex++;
         qos0Bytes -= copy.ref.loadedBytes();
         all.payloads.add(user, -copy.ref.loadedBytes());
         return copy;
@@ -237,7 +240,49 @@ public final class Outbox {
         }
     }
 
-    private void pumpAndFlush(long now) {
+    void append(Placeholder placeholder) {
+        placeholder.waitingIndex = waiting.headIndex + waiting.size();
+        placeholder.qos0Index = qos0HeadIndex + qos0.size();
+        placeholders.add(placeholder);
+    }
+
+    void insertBefore(Placeholder head, List<Placeholder.Insertion> batch) {
+        // Copies behind the placeholder may have been dropped from a full queue.
+        head.waitingIndex = waiting.headIndex;
+        head.qos0Index = qos0HeadIndex;
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            Placeholder.Insertion next = batch.get(i);
+            // Copies of earlier rounds may wait behind this one, so the outbox has to count as lagging.
+            Copy copy = new Copy(next.ref(), next.recipient(), Copy.RESTORED);
+            if (copy.recipient.qos() > 0) {
+                all.unlisted.add(client);
+                waiting.addFirst(copy);
+                if (connection != null) {
+                    load(copy, next.message());
+                }
+            } else if (connection == null) {
+                all.dropped(copy, DropReason.OFFLINE);
+            } else {
+                copy.message = next.message();
+                qos0.addFirst(copy);
+                qos0HeadIndex--;
+                qos0Bytes += copy.ref.loadedBytes();
+                all.payloads.add(user, copy.ref.loadedBytes());
+            }
+        }
+    }
+
+    /** Whether a copy of QoS 1 or 2 waits before all placeholders. */
+    private boolean hasNextWaiting() {
+        return waiting.size() > 0 && (placeholders.isEmpty() || waiting.headIndex < placeholders.element().waitingIndex);
+    }
+
+    /** Whether a copy of QoS 0 waits before all placeholders. */
+    private boolean hasNextQos0() {
+        return !qos0.isEmpty() && (placeholders.isEmpty() || qos0HeadIndex < placeholders.element().qos0Index);
+    }
+
+    void pumpAndFlush(long now) {
         pump(now);
         flush();
     }
@@ -248,6 +293,9 @@ public final class Outbox {
         while (to != null && progressed && to.unwrittenBytes < MAX_UNWRITTEN_BYTES) {
             progressed = sendDue(to, now) || admit(to, now);
             progressed |= sendQos0(to, now);
+        }
+        if (!placeholders.isEmpty() && !hasNextWaiting() && !hasNextQos0() && window.nextDue() == null) {
+            placeholders.element().reachedHead();
         }
         account();
     }
@@ -261,7 +309,7 @@ public final class Outbox {
     }
 
     private boolean sendQos0(Connection to, long now) {
-        if (qos0.isEmpty()) {
+        if (!hasNextQos0()) {
             return false;
         }
         Copy copy = removeQos0();
@@ -277,7 +325,7 @@ public final class Outbox {
     /** Moves the next copy into the window. */
     private boolean admit(Connection to, long now) {
         Copy copy = waiting.peek();
-        if (copy == null || window.size() >= to.window) {
+        if (copy == null || !hasNextWaiting() || window.size() >= to.window) {
             return false;
         }
         if (copy.ref.expiresAt() <= now) {
@@ -449,6 +497,7 @@ public final class Outbox {
     /** Takes out all copies of QoS 1 and 2, in order. */
     void clear(Consumer<Copy> each) {
         disconnected();
+        List.copyOf(placeholders).forEach(Placeholder::release);
         for (Copy copy : List.copyOf(window.copies())) {
             window.remove(copy);
             each.accept(copy);

@@ -74,7 +74,7 @@ public final class Outboxes {
     private final MessageLoader loader;
     private final Reassigner shared;
     private final Map<String, Outbox> byClient = new HashMap<>();
-    private final Set<String> unlisted = new HashSet<>();
+    final Set<String> unlisted = new HashSet<>();
     private final List<Outbox> unflushed = new ArrayList<>();
     private final Deque<Copy> orphans = new ArrayDeque<>();
     private final LastDrops drops = new LastDrops();

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -36,7 +37,7 @@ public final class Watermarks {
         return covers(source(generation, partition), offset);
     }
 
-    boolean covers(Delivery delivery) {
+    public boolean covers(Delivery delivery) {
         return covers(delivery.getGeneration(), delivery.getPartition(), delivery.getOffset());
     }
 
@@ -48,6 +49,11 @@ public final class Watermarks {
     /** Records the delivery; false if it is a duplicate. */
     public boolean advance(Delivery delivery) {
         return advance(source(delivery.getGeneration(), delivery.getPartition()), delivery.getOffset());
+    }
+
+    /** Records a position. */
+    public void advance(SourcePosition position) {
+        advance(source(position.generation(), position.partition()), position.offset());
     }
 
     private boolean advance(long source, long offset) {
@@ -62,7 +68,7 @@ public final class Watermarks {
         return isNew;
     }
 
-    Watermarks copy() {
+    public Watermarks copy() {
         return merged(this);
     }
 

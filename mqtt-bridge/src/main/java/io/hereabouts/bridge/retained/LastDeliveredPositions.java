@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last publication of each topic name and entity that came to this edge when it was published, not as a retained
@@ -64,18 +65,11 @@ final class LastDeliveredPositions {
         evictEldest();
     }
 
-    /**
-     * Whether this publication or a later one of its key has come for a neighborhood.
-     *
-     * @param since only what came after this counts
-     */
-    boolean reached(RetainedKey key, SourcePosition position, long handle, long since) {
-        Live live = all.get(key);
-        return live != null
-                && live.arrival() > since
-                && !live.position().isBefore(position)
-                && live.handles().contains(handle);
-    }
+/** The position of the key's last live message, if it came for the neighborhood and after arrival {@code since}. */
+@Nullable SourcePosition lastPosition(RetainedKey key, long handle, long since) {
+Live live = all.get(key);
+return live != null && live.arrival() > since && live.handles().contains(handle) ? live.position() : null;
+}
 
     /** The entity is no longer in the neighborhood. If it comes back, the publication counts as not delivered there. */
     void left(long handle, String entity) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A publication that is retained for its topic name and entity. Kept as bytes, which take the least memory. Immutable.
  */
-final class Retained {
+final class Retained extends RetainedMessage {
 
     /** About how much memory the objects around a publication take. */
     private static final int OVERHEAD_BYTES = 320;
@@ -68,8 +68,7 @@ RetainedVersion version,
         return user;
     }
 
-    /** Where its record is. */
-    RecordRef ref() {
+@Override protected RecordRef ref() {
         return ref;
     }
 
@@ -87,13 +86,13 @@ RetainedVersion version,
         return location;
     }
 
-    /** The length of the message's geofence, which {@link #message} has to parse; 0 if there is none. */
+@Override
     int geofenceCharacters() {
         return geofenceCharacters;
     }
 
     /** False if the geofence cannot cover the publication. Makes no expensive test, because no client is charged. */
-    boolean mayBeIn(@Nullable Geofence geofence) {
+@Override boolean mayBeIn(@Nullable Geofence geofence) {
         Location at = location;
         if (at != null && geofence instanceof Area area) {
             return area.isCheap()
@@ -124,7 +123,7 @@ RetainedVersion version() { return version; }
         return framed;
     }
 
-    /** Decodes it. */
+    @Override
     public Message message() {
         try {
             return Message.of(key.entity(), Framing.decode(framed, Publication.class), 0);

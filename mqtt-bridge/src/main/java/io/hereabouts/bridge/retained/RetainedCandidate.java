@@ -1,22 +1,15 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * A retained publication and the subscriptions that may be missing it. Only {@link RetainedDeliveries} knows whether
- * they got it when it was published.
+ * A retained message that subscriptions may lack although they are already served. {@link RetainedDeliveries} decides
+ * whether they have received it live.
  *
- * @param subscriptions new subscriptions
- * @param neighborhoods those that the entity has come into, each with a number as in {@link RetainedRequest#since}:
- *     only subscriptions that were served by then are meant
+ * @param requests of recent subscriptions whose snapshot did not contain the message
+ * @param neighborhoods the neighborhoods that the entity has entered, each with the last {@link
+ *     RetainedRequest#searchNumber} at that time. Later searches find the entity themselves.
  */
-record RetainedCandidate(Retained retained, Set<Subscription> subscriptions, Map<NeighborhoodId, Long> neighborhoods) {
-
-    public RetainedCandidate {
-        subscriptions = Set.copyOf(subscriptions);
-        neighborhoods = Map.copyOf(neighborhoods);
-    }
-}
+record RetainedCandidate(Retained retained, Set<RetainedRequest> requests, Map<NeighborhoodId, Long> neighborhoods) {}

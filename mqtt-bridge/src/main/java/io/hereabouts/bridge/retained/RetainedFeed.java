@@ -1,11 +1,15 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.neighborhood.Membership;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -14,34 +18,36 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Finds the retained publications that may have to be delivered, and to whom. There are two triggers: a subscription is
- * new, or an entity has come into a neighborhood. On each, all that is retained is a candidate, and so is what comes to
- * be retained within a grace period: it may have been published and routed before the trigger, and reach the Kafka
- * topic of retained publications only now.
+ * Searches the retained messages for new subscriptions, and tracks the <em>candidates</em>: retained messages that a
+ * subscription may lack while it is already served. A message becomes a candidate when its entity enters a
+ * neighborhood. It also does if it is retained within a grace period after a search or such an entry, because it may
+ * have been routed earlier.
  *
- * <p>A candidate waits until all that was published before it has been routed and has reached this edge. Then it is
- * known whether the subscription got it when it was published, and nothing older can come after it. Has no I/O; time is
- * an argument in milliseconds. Owned by the thread that reads the Kafka topics.
+ * <p>A candidate waits for the {@link RoutingWatermark}. Only then is it known whether the subscription has received the
+ * message live. Has no I/O; times are in milliseconds. Owned by the reader thread.
  */
 final class RetainedFeed {
 
     /** How many candidates of one key wait: the first, because it may be due soon, and the last. */
     private static final int MAX_PER_KEY = 2;
 
-    private record Pending(RetainedRequest request, long until) {}
+    /** Bounds the work of the edge loop for a SUBSCRIBE with many overlapping topic filters. */
+    private static final int MAX_SNAPSHOT_MESSAGES = 1_000_000;
 
-    private record Recent(Subscription subscription, long until) {}
+private static final Comparator<Retained> BY_POSITION = Comparator.comparing(Retained::position, Comparator.comparingInt(SourcePosition::generation).thenComparingLong(SourcePosition::offset));
+
+    private record Recent(RetainedRequest request, long until) {}
 
     private record Arrival(NeighborhoodId neighborhood, Set<String> entities, long asOf, long until) {}
 
     private static final class Candidate {
         final Retained retained;
-        final Set<Subscription> subscriptions = new HashSet<>();
+        final Set<RetainedRequest> requests = new HashSet<>();
         final Map<NeighborhoodId, Long> neighborhoods = new HashMap<>();
 
         Candidate(Retained retained) {
@@ -49,7 +55,7 @@ final class RetainedFeed {
         }
 
         void merge(Candidate other) {
-            subscriptions.addAll(other.subscriptions);
+            requests.addAll(other.requests);
             other.neighborhoods.forEach((n, asOf) -> neighborhoods.merge(n, asOf, Math::max));
         }
     }
@@ -57,11 +63,13 @@ final class RetainedFeed {
     private final RetainedTable table;
     private final Membership members;
     private final long graceMillis;
-    private final Deque<Pending> pending = new ArrayDeque<>();
-    private final List<Recent> recent = new ArrayList<>();
+private final Watermarks published = new Watermarks();
+private final Deque<Recent> recent = new ArrayDeque<>();
+private final TopicTree<Deque<RetainedRequest>> recentByFilter = new TopicTree<>();
+private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>();
     private final List<Arrival> arrivals = new ArrayList<>();
     private final Map<RetainedKey, Deque<Candidate>> waiting = new LinkedHashMap<>();
-    private long servedUpTo;
+    private long searches;
 
     /** @param graceMillis how long after a publication is in Kafka its retained record may follow */
     RetainedFeed(RetainedTable table, Membership members, long graceMillis) {
@@ -70,68 +78,66 @@ final class RetainedFeed {
         this.graceMillis = graceMillis;
     }
 
-    /** A subscription begins to be served. */
-    public void subscribed(RetainedRequest request, long now) {
-        pending.add(new Pending(request, now + graceMillis));
-    }
-
-    /** Whether there are new subscriptions, and something for them. */
-    public boolean hasPending() {
-        return !pending.isEmpty() && !table.isEmpty();
-    }
-
-    /** The number of the last new subscription. */
-    public long lastPending() {
-        return pending.isEmpty() ? servedUpTo : pending.getLast().request().since();
-    }
+    /** The neighborhoods of the subscriptions in their grace period; a view. */
+    Set<NeighborhoodId> neighborhoods() { return recentNeighborhoods.keySet(); }
 
     /**
-     * The neighborhoods whose entities have to be known for the new subscriptions, and for those in their grace period.
-     */
-    public Set<NeighborhoodId> neighborhoods() {
-        Set<NeighborhoodId> all = new HashSet<>();
-        for (Pending each : pending) {
-            Subscription subscription = each.request().subscription();
-            if (each.request().retained() && subscription.neighborhood().hasMembers()) {
-                all.add(subscription.neighborhood());
-            }
-        }
-        for (Recent each : recent) {
-            if (each.subscription().neighborhood().hasMembers()) {
-                all.add(each.subscription().neighborhood());
-            }
-        }
-        return all;
-    }
-
-    /**
-     * All has been read that was in Kafka when the new subscriptions came, up to this one: what is retained becomes a
-     * candidate for them.
+     * Completes a lookup with its matches. The table and the members must contain all that Kafka had when the lookup
+     * began.
      *
-     * @param since the number of the last of them
+     * @param routed whether the routing watermark has passed a message
      */
-    public void serve(long since, long now) {
-        while (!pending.isEmpty() && pending.getFirst().request().since() <= since) {
-            RetainedRequest request = pending.removeFirst().request();
-            servedUpTo = request.since();
-            if (request.retained()) {
-                Subscription subscription = request.subscription();
-                forEachOf(
-                        subscription,
-                        retained -> candidate(retained).subscriptions.add(subscription));
-                recent.add(new Recent(subscription, now + graceMillis));
+    void search(RetainedLookup lookup, Predicate<Retained> routed, long now) {
+        Map<RetainedRequest, List<Retained>> matches = new HashMap<>();
+        int total = 0;
+        for (RetainedRequest request : lookup.requests()) {
+            request.searchNumber = ++searches;
+            beginGracePeriod(request, now);
+            List<Retained> first = new ArrayList<>();
+            for (Retained retained : matching(request.subscription, now)) {
+                // A replacement skips no live messages, so an older one could still follow a recent retained message.
+                boolean mustWait = request.replaces && retained.ref().appendedAt() > now - graceMillis && !routed.test(retained);
+                if (mustWait || total >= MAX_SNAPSHOT_MESSAGES) {
+                    candidate(retained).requests.add(request);
+                } else {
+                    first.add(retained);
+                }
             }
+            total += first.size();
+            matches.put(request, first);
+        }
+        if (!lookup.result().complete(new RetainedLookup.Snapshot(matches, published.copy()))) {
+            matches.forEach((request, late) -> late.forEach(retained -> candidate(retained).requests.add(request)));
         }
     }
 
-    /** Something is retained that was not before. */
+    private void beginGracePeriod(RetainedRequest request, long now) {
+        recent.add(new Recent(request, now + graceMillis));
+        recentByFilter.computeIfAbsent(request.subscription.topicFilter(), () -> new ArrayDeque<>(1)).add(request);
+        recentNeighborhoods.merge(request.subscription.neighborhood(), 1, Integer::sum);
+    }
+
+    private void endOldestGracePeriod() {
+        Subscription subscription = recent.remove().request().subscription;
+        Deque<RetainedRequest> ofFilter = Objects.requireNonNull(recentByFilter.get(subscription.topicFilter()));
+        ofFilter.remove();
+        if (ofFilter.isEmpty()) {
+            recentByFilter.remove(subscription.topicFilter());
+        }
+        recentNeighborhoods.computeIfPresent(subscription.neighborhood(), (id, count) -> count == 1 ? null : count - 1);
+    }
+
+    /** Makes a newly retained message a candidate for the subscriptions and neighborhoods in their grace period. */
     public void changed(Retained retained) {
         String entity = retained.key().entity();
-        for (Recent each : recent) {
-            if (isFor(each.subscription(), retained)) {
-                candidate(retained).subscriptions.add(each.subscription());
+        published.advance(retained.position());
+        recentByFilter.forEachMatching(retained.key().topic(), requests -> {
+            for (RetainedRequest request : requests) {
+                if (isFor(request.subscription, retained)) {
+                    candidate(retained).requests.add(request);
+                }
             }
-        }
+        });
         for (Arrival each : arrivals) {
             if (each.entities().contains(entity)) {
                 candidate(retained).neighborhoods.merge(each.neighborhood(), each.asOf(), Math::max);
@@ -152,7 +158,7 @@ final class RetainedFeed {
 
     /** Entities have come into a neighborhood whose subscriptions are being served. */
     public void entered(NeighborhoodId neighborhood, Set<String> entities, long now) {
-        Arrival arrival = new Arrival(neighborhood, Set.copyOf(entities), servedUpTo, now + graceMillis);
+        Arrival arrival = new Arrival(neighborhood, Set.copyOf(entities), searches, now + graceMillis);
         arrivals.add(arrival);
         for (String entity : entities) {
             for (Retained retained : table.ofEntity(entity)) {
@@ -161,14 +167,11 @@ final class RetainedFeed {
         }
     }
 
-    /** Forgets triggers whose grace period is over, and new subscriptions if nothing was retained all that time. */
-    public void tick(long now) {
-        recent.removeIf(each -> each.until() <= now);
-        arrivals.removeIf(each -> each.until() <= now);
-        while (table.isEmpty() && !pending.isEmpty() && pending.getFirst().until() <= now) {
-            servedUpTo = pending.removeFirst().request().since();
-        }
-    }
+/** Ends the grace periods that are over. */
+public void tick(long now) {
+while (!recent.isEmpty() && recent.element().until() <= now) { endOldestGracePeriod(); }
+arrivals.removeIf(each -> each.until() <= now);
+}
 
     /** Whether candidates wait. */
     public boolean isWaiting() {
@@ -200,8 +203,8 @@ final class RetainedFeed {
             }
         }
         return due.stream()
-                .sorted(Comparator.comparingLong(c -> c.retained.position().offset()))
-                .map(c -> new RetainedCandidate(c.retained, c.subscriptions, c.neighborhoods))
+                .sorted(Comparator.comparing(c -> c.retained, BY_POSITION))
+                .map(c -> new RetainedCandidate(c.retained, c.requests, c.neighborhoods))
                 .toList();
     }
 
@@ -229,16 +232,16 @@ final class RetainedFeed {
                 && retained.mayBeIn(subscription.constraint().geofence());
     }
 
-    /** Goes through the entities that something is retained about, or through the neighborhood, whichever are fewer. */
-    private void forEachOf(Subscription subscription, Consumer<Retained> each) {
-        NeighborhoodId neighborhood = subscription.neighborhood();
-        boolean few = neighborhood.hasMembers() && members.count(neighborhood) < table.entityCount();
-        for (String entity : few ? members.of(neighborhood) : table.entities()) {
-            for (Retained retained : table.ofEntity(entity)) {
-                if (isFor(subscription, retained)) {
-                    each.accept(retained);
-                }
-            }
-        }
-    }
+/** Searches by topic filter, or by the neighborhood's members if these are fewer. Sorts in publishing order. */
+private List<Retained> matching(Subscription subscription, long now) {
+NeighborhoodId neighborhood = subscription.neighborhood();
+int limit = neighborhood.hasMembers() ? members.count(neighborhood) : Integer.MAX_VALUE;
+Collection<Retained> found = table.matching(subscription.topicFilter(), limit);
+if (found.size() == limit) {
+  // During a partition expansion, each generation lists the entity.
+  found = new HashSet<>();
+  for (String entity : members.of(neighborhood)) { found.addAll(table.ofEntity(entity)); }
+}
+return found.stream().filter(retained -> retained.expiresAt() > now && isFor(subscription, retained)).sorted(BY_POSITION).toList();
+}
 }

@@ -7,12 +7,13 @@ import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.schemas.kafka.Generations;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Retains the last publication of each topic name and entity, and delivers it to new subscriptions and to those whose
  * neighborhood the entity enters. Owned by the edge's thread once started.
  */
-public final class RetainedPublications implements SubscriptionListener, DeliveryInterceptor {
+public final class RetainedPublications implements RetainedSource, DeliveryInterceptor {
 
     private final EdgeRuntime runtime;
     private final Supplier<Generations> generations;
@@ -40,8 +41,9 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
         this.generations = generations;
         this.writer = new RetainedWriter(publications, runtime.config().topics().retained(), table, runtime.clock());
         this.reader = RetainedReader.load(runtime, table, writer, generations);
-        this.deliveries = new RetainedDeliveries(subscriptions.table(), table, outboxes, reader);
-        runtime.every(EdgeRuntime.SWEEP, () -> deliveries.sweep(subscriptions.neighborhoods()));
+        this.deliveries = new RetainedDeliveries(subscriptions.table(), table, outboxes, runtime.loop(), runtime.clock(), reader::submit);
+        runtime.every(EdgeRuntime.SWEEP, deliveries::sweep);
+runtime.every(EdgeRuntime.SWEEP, () -> reader.follow(subscriptions.neighborhoods()));
         runtime.gauge("hereabouts.edge.retained", table::size);
         runtime.gauge("hereabouts.edge.retained.bytes", table::bytes);
     }
@@ -58,13 +60,9 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
         reader.start(new RoutingWatermark(runtime, dispatched, generations.get()), deliveries);
     }
 
-    @Override
-    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
-        // a shared subscription is sent nothing that is retained (MQTT 5.0 §3.3.1.3)
-        if (subscription.isRouted() && !subscription.isShared()) {
-            deliveries.subscribed(subscription, replaced, afterSuback);
-        }
-    }
+@Override public CompletableFuture<Matches> lookUp(List<Subscription> granted) { return deliveries.lookUp(granted); }
+
+@Override public @Nullable Predicate<Subscription> restrict(Routed routed, long now) { return deliveries.restrict(routed.position(), now); }
 
     @Override
     public List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now) {

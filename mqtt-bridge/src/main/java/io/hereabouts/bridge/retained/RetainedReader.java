@@ -8,6 +8,10 @@ import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.Generations;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,20 +19,33 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the Kafka topic of retained publications and, once there are some, the members of the neighborhoods that this
- * edge has subscriptions to. For a new subscription it reads both up to where they ended when the subscription came,
- * then passes the candidates to the edge's thread. All of this is done on a thread of its own, so that nobody waits for
- * it.
+ * Follows the Kafka topic {@code retained} on a thread of its own, the reader thread, and answers the lookups of new
+ * subscriptions. Once any message is retained, it also follows the members of this edge's neighborhoods.
+ *
+ * <p>A lookup first waits until {@code retained} has been read to its end, so that it finds every acknowledged message.
+ * If it needs members, it then waits for {@code filters} in the same way. Concurrent lookups share these waits.
  */
-final class RetainedReader implements RetainedDeliveries.Requests {
+final class RetainedReader {
+
+
+    /** How long a SUBSCRIBE waits for its lookup. After that, its retained messages may follow live ones. */
+    private static final long LOOKUP_MILLIS = 3_000;
 
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration WAITING = Duration.ofMillis(50);
@@ -40,8 +57,11 @@ final class RetainedReader implements RetainedDeliveries.Requests {
     /** Candidates for one task of the edge's thread: between tasks it does other things. */
     private static final int BATCH = 200;
 
-    /** New subscriptions, up to the one with this number, that wait until these end offsets have been read. */
-    private record Barrier(long since, Map<TopicPartition, Long> ends) {}
+/** Lookups that wait until these end offsets have been read. */
+private record Barrier(List<RetainedLookup> lookups, Map<TopicPartition, Long> ends) {}
+
+/** A lookup that needs members. While nothing is retained, no members are read, and it waits out its grace period. */
+private record NeedsMembers(RetainedLookup lookup, long until) {}
 
     private final EdgeRuntime runtime;
     private final TopicReader reader;
@@ -51,11 +71,16 @@ final class RetainedReader implements RetainedDeliveries.Requests {
     private final MembershipCache members;
     private final RetainedLog log;
     private final RetainedFeed feed;
-    private final Queue<RetainedRequest> requests = new ConcurrentLinkedQueue<>();
-    private @Nullable Barrier barrier;
+private final long graceMillis;
+private final List<TopicPartition> partitions;
+private final Queue<RetainedLookup> submitted = new ConcurrentLinkedQueue<>();
+private final Deque<NeedsMembers> needMembers = new ArrayDeque<>();
+private @Nullable Barrier retainedBarrier;
+private @Nullable Barrier membersBarrier;
     private long sweepAt;
+private long candidatesAt;
     private volatile Set<NeighborhoodId> followed = Set.of();
-    private volatile boolean idle;
+    private final AtomicBoolean idle = new AtomicBoolean();
 
     private RetainedReader(
             EdgeRuntime runtime,
@@ -70,10 +95,9 @@ final class RetainedReader implements RetainedDeliveries.Requests {
         this.generations = generations;
         this.members = new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ true);
         this.log = new RetainedLog(table, () -> runtime.metrics().ignored("undecodable"));
-        this.feed = new RetainedFeed(
-                table,
-                members,
-                runtime.config().timing().publishTimeout().plus(GRACE).toMillis());
+this.graceMillis = runtime.config().timing().publishTimeout().plus(GRACE).toMillis();
+this.feed = new RetainedFeed(table, members, graceMillis);
+this.partitions = reader.partitionsOf(runtime.config().topics().retained());
     }
 
     /** Reads the Kafka topic of retained publications to its end. */
@@ -82,7 +106,7 @@ final class RetainedReader implements RetainedDeliveries.Requests {
         TopicReader reader =
                 runtime.own(TopicReader.open(runtime.config().kafka().committedConsumer(runtime.clientId("retained"))));
         RetainedReader loaded = new RetainedReader(runtime, reader, table, writer, generations);
-        reader.assign(runtime.config().topics().retained()).readToEnd(record -> loaded.log.apply(record, loaded.feed));
+        reader.assign(loaded.partitions).readToEnd(record -> loaded.log.apply(record, loaded.feed));
         table.expire(runtime.now());
         return loaded;
     }
@@ -92,68 +116,117 @@ final class RetainedReader implements RetainedDeliveries.Requests {
         runtime.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries)));
     }
 
-    @Override
-    public void subscribed(RetainedRequest request) {
-        requests.add(request);
-        if (idle) {
-            reader.consumer().wakeup();
-        }
-    }
+/** Begins a lookup. Thread-safe. */
+void submit(RetainedLookup lookup) {
+    var unused = lookup.result().completeOnTimeout(RetainedLookup.Snapshot.EMPTY, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
+    submitted.add(lookup);
+    if (idle.getAndSet(false)) { reader.consumer().wakeup(); }
+}
 
-    @Override
-    public void follow(Set<NeighborhoodId> neighborhoods) {
-        followed = Set.copyOf(neighborhoods);
-    }
+/** Sets the neighborhoods whose subscriptions receive the retained messages of entering entities. Thread-safe. */
+void follow(Set<NeighborhoodId> neighborhoods) { followed = Set.copyOf(neighborhoods); }
 
-    private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries) throws InterruptedException {
-        // set first: whoever subscribes from now on sees it and wakes this thread
-        idle = barrier == null && !feed.isWaiting();
-        for (RetainedRequest next = requests.poll(); next != null; next = requests.poll()) {
-            feed.subscribed(next, runtime.now());
-        }
-        members.follow(request());
-        if (barrier == null && feed.hasPending()) {
-            barrier = new Barrier(feed.lastPending(), reader.endOffsets());
-        }
-        List<ConsumerRecord<byte[], byte[]>> records =
-                reader.poll(barrier != null || feed.isWaiting() ? WAITING : IDLE);
-        idle = false;
-        records.forEach(record -> apply(record, deliveries));
-        log.rewrite(writer);
-        long now = runtime.now();
-        if (barrier != null && reader.hasReached(barrier.ends())) {
-            feed.serve(barrier.since(), now);
-            barrier = null;
-        }
-        feed.tick(now);
-        if (now >= sweepAt) {
-            sweepAt = now + SWEEP_MILLIS;
-            table.expire(now);
-        }
-        if (feed.isWaiting()) {
-            watermark.refresh(generations.get());
-            deliver(
-                    feed.due(
-                            retained -> watermark.isReached(
-                                    retained.position(), retained.key().entity()),
-                            now),
-                    deliveries);
-        }
+/** A wake-up can abort any call of the consumer, so each step leaves a state from which the next poll can go on. */
+private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries) throws InterruptedException {
+    Predicate<Retained> routed = retained -> watermark.isReached(retained.position(), retained.key().entity());
+    passRetainedBarrier(routed);
+    passMembersBarrier(routed);
+    long now = runtime.now();
+    feed.tick(now);
+    if (now >= sweepAt) {
+        sweepAt = now + SWEEP_MILLIS;
+        table.expire(now);
     }
+    if (feed.isWaiting() && now >= candidatesAt) {
+        candidatesAt = now + WAITING.toMillis() / 2;
+        watermark.refresh(generations.get());
+        deliver(feed.due(routed, now), deliveries);
+    }
+    nextRecords().forEach(record -> apply(record, deliveries));
+    log.rewrite(writer);
+}
 
-    /** The neighborhoods whose members are needed. They do not change while subscriptions wait at the barrier. */
-    private Set<NeighborhoodId> request() {
-        if (barrier != null) {
-            return members.neighborhoods();
+private List<ConsumerRecord<byte[], byte[]>> nextRecords() {
+    // The flag is set before the queue is tested, so a lookup is either seen here or wakes the consumer.
+    idle.set(retainedBarrier == null);
+    try {
+        if (retainedBarrier == null && !submitted.isEmpty()) {
+            idle.set(false);
+            return reader.poll(Duration.ZERO);
         }
-        Set<NeighborhoodId> request = new HashSet<>();
-        if (!table.isEmpty()) {
-            request.addAll(followed);
-            request.addAll(feed.neighborhoods());
-            request.removeIf(neighborhood -> !neighborhood.hasMembers());
-        }
-        return request;
+        boolean isWaiting = retainedBarrier != null || membersBarrier != null || (!needMembers.isEmpty() && !table.isEmpty()) || feed.isWaiting();
+        return reader.poll(isWaiting ? WAITING : IDLE);
+    } finally {
+        idle.set(false);
     }
+}
+
+private void passRetainedBarrier(Predicate<Retained> routed) throws InterruptedException {
+    if (retainedBarrier == null && !submitted.isEmpty()) {
+        retainedBarrier = barrier(List.copyOf(submitted), partitions);
+    }
+    if (retainedBarrier == null || !reader.hasReached(retainedBarrier.ends())) { return; }
+    for (RetainedLookup lookup : retainedBarrier.lookups()) {
+        submitted.remove();
+        if (lookup.neighborhoods().findAny().isEmpty()) {
+            feed.search(lookup, routed, runtime.now());
+            continue;
+        }
+        needMembers.add(new NeedsMembers(lookup, runtime.now() + graceMillis));
+        // Reading members takes long, so the SUBSCRIBE waits for them only if a topic name matches.
+        if (lookup.requests().stream().allMatch(request -> table.matching(request.subscription.topicFilter(), 1).isEmpty())) {
+            lookup.result().complete(RetainedLookup.Snapshot.EMPTY);
+        }
+    }
+    retainedBarrier = null;
+}
+
+private void passMembersBarrier(Predicate<Retained> routed) throws InterruptedException {
+    // A new neighborhood rewinds the consumer, so none is added while lookups wait for the end of filters.
+    members.follow(membersBarrier == null ? neededNeighborhoods() : members.neighborhoods());
+    if (membersBarrier == null && table.isEmpty()) {
+        while (!needMembers.isEmpty() && needMembers.element().until() <= runtime.now()) {
+            needMembers.remove().lookup().requests().forEach(request -> request.searchNumber = 0);
+        }
+    } else if (membersBarrier == null && !needMembers.isEmpty()) {
+        membersBarrier = barrier(needMembers.stream().map(NeedsMembers::lookup).toList(), reader.consumer().assignment());
+    }
+    if (membersBarrier != null && reader.hasReached(membersBarrier.ends())) {
+        for (RetainedLookup lookup : membersBarrier.lookups()) {
+            needMembers.remove();
+            feed.search(lookup, routed, runtime.now());
+        }
+        membersBarrier = null;
+    }
+}
+
+/**
+ * Uses the admin client, because a request of the consumer would wait behind
+ * the fetch that is in flight.
+ */
+private Barrier barrier(List<RetainedLookup> lookups, Collection<TopicPartition> of) throws InterruptedException {
+    Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+    of.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
+    var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs((int) LOOKUP_MILLIS);
+    try {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        runtime.admin().listOffsets(latest, options).all().get().forEach((partition, end) -> ends.put(partition, end.offset()));
+        return new Barrier(lookups, ends);
+    } catch (ExecutionException e) {
+        throw new KafkaException("Failed to fetch the end offsets for retained messages: " + e.getCause(), e);
+    }
+}
+
+private Set<NeighborhoodId> neededNeighborhoods() {
+    Set<NeighborhoodId> needed = new HashSet<>();
+    if (!table.isEmpty()) {
+        needed.addAll(followed);
+        needed.addAll(feed.neighborhoods());
+        needMembers.forEach(each -> each.lookup().neighborhoods().forEach(needed::add));
+        needed.removeIf(neighborhood -> !neighborhood.hasMembers());
+    }
+    return needed;
+}
 
     private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries) {
         if (record.topic().equals(runtime.config().topics().retained())) {

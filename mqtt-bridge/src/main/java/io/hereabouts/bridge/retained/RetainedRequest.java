@@ -2,10 +2,19 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.subscription.Subscription;
 
-/**
- * A subscription that begins to be served.
- *
- * @param since a number that grows from one subscription to the next
- * @param retained whether what is retained is to be delivered to it now
- */
-record RetainedRequest(Subscription subscription, long since, boolean retained) {}
+/** The request of one subscription for retained messages. Compared by identity: each SUBSCRIBE makes new requests. */
+final class RetainedRequest {
+
+    final Subscription subscription;
+
+    /** Whether the subscription replaces another one, whose live messages must not be interrupted. */
+    final boolean replaces;
+
+    /** The reader thread numbers requests as it searches for them. A request that still waits has the highest number. */
+    volatile long searchNumber = Long.MAX_VALUE;
+
+    RetainedRequest(Subscription subscription, boolean replaces) {
+        this.subscription = subscription;
+        this.replaces = replaces;
+    }
+}

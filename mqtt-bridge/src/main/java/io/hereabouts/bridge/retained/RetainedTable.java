@@ -1,6 +1,8 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.runtime.SharedBudget;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +38,7 @@ final class RetainedTable {
 
     private final SharedBudget memory;
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
+private final RetainedIndex<Retained> byTopic = new RetainedIndex<>();
     private final Map<String, List<RetainedKey>> byEntity = new HashMap<>();
     private final Map<RetainedKey, RetainedVersion> tombstones = new LinkedHashMap<>();
     private long tombstoneBytes;
@@ -53,9 +56,10 @@ final class RetainedTable {
             removeTombstone(key);
             // in one step: a publisher must not take the update of a key for a new key
             Retained before = all.put(key, next);
-            if (before == null) {
+byTopic.put(key, next);
+ if (before == null && Keys.isEntity(key.entity())) {
                 byEntity.computeIfAbsent(key.entity(), e -> new ArrayList<>(1)).add(key);
-            } else {
+            } else if (before != null) {
                 memory.add(before.user(), -Retained.bytes(key, before.framed().length));
             }
             memory.add(next.user(), Retained.bytes(key, next.framed().length));
@@ -110,15 +114,9 @@ final class RetainedTable {
         return ofEntity;
     }
 
-    /** The entities that something is retained about; for the changing thread. */
-    public Iterable<String> entities() {
-        return byEntity.keySet();
-    }
+/** See {@link RetainedIndex#matching}. */
+List<Retained> matching(TopicFilter filter, int limit) { return byTopic.matching(filter, limit); }
 
-    /** How many entities something is retained about; for the changing thread. */
-    public int entityCount() {
-        return byEntity.size();
-    }
 
     /** What is retained; for any thread. */
     public @Nullable Retained get(RetainedKey key) {
@@ -181,6 +179,7 @@ final class RetainedTable {
     private void remove(RetainedKey key) {
         Retained before = all.remove(key);
         if (before != null) {
+byTopic.remove(key);
             memory.add(before.user(), -Retained.bytes(key, before.framed().length));
             List<RetainedKey> ofEntity = byEntity.get(key.entity());
             if (ofEntity != null) {

@@ -7,6 +7,7 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,13 +43,15 @@ public final class SubscriptionService {
     private final Subscriptions subscriptions;
     private final Storage sessions;
     private final List<SubscriptionListener> listeners;
+    private final RetainedSource retained;
     private final RegionChanges regions;
 
     /** The clients whose locations have changed since their sessions were last stored for that. */
     private final Set<String> moved = new HashSet<>();
 
     public SubscriptionService(
-            EdgeRuntime runtime, Subscriptions subscriptions, Storage sessions, List<SubscriptionListener> listeners) {
+            EdgeRuntime runtime, Subscriptions subscriptions, Storage sessions, RetainedSource retained, List<SubscriptionListener> listeners) {
+this.retained = retained;
         this.sessions = sessions;
         this.runtime = runtime;
         this.subscriptions = subscriptions;
@@ -130,7 +134,7 @@ public final class SubscriptionService {
                 table().unroutedOf(client).forEach(served -> dollarFilters.add(served.key()));
                 List<Attempt> attempts = new ArrayList<>();
                 wanted.forEach(each -> attempts.add(beginWithinLimit(each, dollarFilters)));
-                whenDecided(attempts, () -> commit(attempts, suback));
+                whenDecided(attempts, matches -> commit(client, attempts, matches, suback));
             }
         });
     }
@@ -168,33 +172,42 @@ public final class SubscriptionService {
     }
 
     /** The task runs separately on the edge loop, because an outcome must not call back into {@link Subscriptions}. */
-    private void whenDecided(List<Attempt> attempts, Runnable task) {
+    private void whenDecided(List<Attempt> attempts, Consumer<RetainedSource.Matches> task) {
         var verdicts = attempts.stream().map(Attempt::verdict).toArray(CompletableFuture<?>[]::new);
-        EdgeLoop.watch(CompletableFuture.allOf(verdicts).thenRunAsync(task, runtime.loop()));
+        EdgeLoop.watch(CompletableFuture.allOf(verdicts).thenRunAsync(() -> {
+ List<Subscription> granted = attempts.stream().filter(attempt -> attempt.verdict().join().equals(Verdict.GRANTED))
+   .map(attempt -> Objects.requireNonNull(attempt.pending()).wanted()).toList();
+ EdgeLoop.watch(retained.lookUp(granted).thenAccept(task));
+}, runtime.loop()));
     }
 
     /** Serves the subscriptions that were granted, stores the session, and then reports the verdicts. */
-    private void commit(List<Attempt> attempts, Consumer<List<Verdict>> suback) {
+    private void commit(String client, List<Attempt> attempts, RetainedSource.Matches matches, Consumer<List<Verdict>> suback) {
         List<CompletableFuture<Void>> beforeSuback = new ArrayList<>();
         List<Runnable> afterSuback = new ArrayList<>();
         for (Attempt attempt : attempts) {
             if (attempt.pending() != null) {
-                serve(attempt.pending(), beforeSuback, afterSuback);
+                serve(attempt.pending(), matches, beforeSuback, afterSuback);
             }
+        }
+        // A field edge serves its own subscriber after this SUBACK, so it needs the retained messages before that.
+        if (UplinkProtocol.isFieldEdge(client)) {
+            beforeSuback.add(matches.send().completeOnTimeout(null, 1, TimeUnit.SECONDS).thenRunAsync(() -> {}, runtime.loop()));
         }
         // A change of region that fails is retried later, so it does not fail the SUBSCRIBE.
         EdgeLoop.watch(CompletableFuture.allOf(beforeSuback.toArray(CompletableFuture<?>[]::new))
                 .handle((done, failure) -> {
                     suback.accept(
                             attempts.stream().map(each -> each.verdict().join()).toList());
-                    afterSuback.forEach(Runnable::run);
+var unused = matches.send();
+ afterSuback.forEach(Runnable::run);
                     listeners.forEach(SubscriptionListener::acknowledged);
                     return null;
                 }));
     }
 
     private void serve(
-            PendingSubscription pending, List<CompletableFuture<Void>> beforeSuback, List<Runnable> afterSuback) {
+            PendingSubscription pending, RetainedSource.Matches matches, List<CompletableFuture<Void>> beforeSuback, List<Runnable> afterSuback) {
         Subscription wanted = pending.wanted();
         Subscription replaced = table().get(wanted.key());
         if (!subscriptions.commit(pending)) {
@@ -212,6 +225,7 @@ public final class SubscriptionService {
                 task.run();
             }
         });
+matches.served(wanted);
         listeners.forEach(listener -> listener.subscribed(wanted, replaced, ifStillServed));
         beforeSuback.add(sessions.store(wanted.client()));
     }
@@ -224,11 +238,11 @@ public final class SubscriptionService {
     public CompletableFuture<Verdict> replace(Subscription served, Constraint wanted) {
         Attempt attempt = begin(served.with(wanted));
         CompletableFuture<Verdict> done = new CompletableFuture<>();
-        whenDecided(List.of(attempt), () -> {
+        whenDecided(List.of(attempt), matches -> {
             if (!served.equals(table().get(served.key()))) {
                 subscriptions.abort(Objects.requireNonNull(attempt.pending()), "the subscription has changed");
             }
-            commit(List.of(attempt), verdicts -> done.complete(verdicts.get(0)));
+            commit(served.client(), List.of(attempt), matches, verdicts -> done.complete(verdicts.get(0)));
         });
         return done;
     }

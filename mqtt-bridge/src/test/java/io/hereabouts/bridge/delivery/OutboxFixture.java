@@ -19,6 +19,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -67,6 +68,11 @@ public final class OutboxFixture {
         }
         return link;
     }
+
+/** Reports the client's PUBACK for a packet. */
+public void acknowledge(RecordingLink link, Outbound.Publish packet) {
+Objects.requireNonNull(outboxes.of(packet.recipient().client())).acknowledged(link, List.of(new Acknowledgement(Acknowledgement.Kind.COMPLETED, packet.packetId())), now);
+}
 
     Outbox open(String client) {
         Outbox outbox = new Outbox(client, new Progress(EDGE, 0, null), outboxes);

@@ -12,7 +12,9 @@ import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.RecordingLink;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.ScriptedLog;
+import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.interest.EdgeId;
@@ -21,13 +23,20 @@ import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,16 +52,9 @@ class RetainedDeliveriesTest {
     private final OutboxFixture edge = new OutboxFixture(config -> config);
     private final SubscriptionTable subscriptions = edge.table();
     private final RecordingLink link = edge.connect("s", "t", "never", "elsewhere", "later", "gone", "publisher");
-    private final RetainedDeliveries deliveries =
-            new RetainedDeliveries(subscriptions, table, edge.outboxes(), new RetainedDeliveries.Requests() {
-                @Override
-                public void subscribed(RetainedRequest wanted) {
-                    asked.add(wanted);
-                }
-
-                @Override
-                public void follow(Set<NeighborhoodId> neighborhoods) {}
-            });
+private final Queue<Runnable> loop = new ArrayDeque<>();
+private List<Retained> snapshot = List.of();
+private final RetainedDeliveries deliveries = new RetainedDeliveries(subscriptions, table, edge.outboxes(), loop::add, () -> Instant.EPOCH, this::answer);
     private final Retained retained = kept("a", "e", 10);
 
     @BeforeEach
@@ -69,14 +71,35 @@ class RetainedDeliveriesTest {
                 new Subscription.Options(qos, false, false, handling, 7));
     }
 
-    private Subscription subscribe(Subscription subscription) {
-        Subscription before = subscriptions.put(subscription);
-        deliveries.subscribed(subscription, before, Runnable::run);
-        return subscription;
-    }
+private void answer(RetainedLookup lookup) {
+RetainedRequest request = lookup.requests().get(0);
+asked.add(request);
+request.searchNumber = asked.size();
+Watermarks published = new Watermarks();
+snapshot.forEach(each -> published.advance(each.position()));
+lookup.result().complete(new RetainedLookup.Snapshot(Map.of(request, snapshot), published));
+}
+
+private void runLoop() { while (!loop.isEmpty()) { loop.remove().run(); } }
+
+private RetainedSource.Matches serve(Subscription subscription) {
+var matches = deliveries.lookUp(List.of(subscription));
+runLoop();
+subscriptions.put(subscription);
+matches.join().served(subscription);
+return matches.join();
+}
+
+private Subscription subscribe(Subscription subscription) {
+var sent = serve(subscription).send();
+runLoop();
+assertThat(sent).isDone();
+return subscription;
+}
 
     private void handOut(Retained what, Set<Subscription> to, Map<NeighborhoodId, Long> neighborhoods) {
-        deliveries.deliver(List.of(new RetainedCandidate(what, to, neighborhoods)), 0);
+        var requests = asked.stream().filter(request -> to.contains(request.subscription)).collect(Collectors.toSet());
+deliveries.deliver(List.of(new RetainedCandidate(what, requests, neighborhoods)), 0);
     }
 
     private void live(long offset, NeighborhoodId... neighborhoods) {
@@ -114,8 +137,7 @@ class RetainedDeliveriesTest {
         subscribe(subscription("t", HERE, 1, 1));
         subscribe(subscription("t", THERE, 1, 1));
         subscribe(subscription("u", HERE, 1, 2));
-        assertThat(asked.stream().map(RetainedRequest::retained)).containsExactly(true, true, true, false, true, false);
-        assertThat(asked.stream().map(RetainedRequest::since)).isSorted().doesNotHaveDuplicates();
+assertThat(asked).extracting(request -> request.subscription.client() + " " + request.replaces).containsExactly("s false", "s true", "t false", "t true");
     }
 
     @Test
@@ -155,7 +177,7 @@ class RetainedDeliveriesTest {
         subscribe(subscription("s", HERE, 1, 0));
         subscribe(subscription("never", HERE, 1, 2));
         subscribe(subscription("elsewhere", THERE, 1, 0));
-        long asOf = asked.get(asked.size() - 1).since();
+        long asOf = asked.size();
         subscribe(subscription("later", HERE, 1, 0));
         handOut(retained, Set.of(), Map.of(HERE, asOf));
         assertThat(clients()).containsExactly("s");
@@ -231,4 +253,57 @@ class RetainedDeliveriesTest {
 
         assertThat(sizes).containsExactly(2, 2, 1);
     }
+
+@Test void shouldSkipOnlyTheLiveMessagesThatAreOlderThanTheSnapshotOfANewSubscription() {
+Subscription replaced = subscribe(subscription("t", HERE, 1, 0));
+snapshot = List.of(retained);
+subscribe(replaced);
+Subscription fresh = subscribe(subscription("s", HERE, 1, 0));
+
+assertThat(deliveries.restrict(at(10), 0)).rejects(fresh).accepts(replaced);
+assertThat(deliveries.restrict(at(11), 0)).isNull();
+assertThat(deliveries.restrict(new SourcePosition(1, 1, 3), 0)).isNull();
+}
+
+@Test void shouldDeliverACandidateWhoseLiveMessageWasSkipped() {
+snapshot = List.of(kept("a", "other", 11));
+Subscription s = subscribe(subscription("s", HERE, 1, 0));
+live(10, HERE);
+handOut(retained, Set.of(s), Map.of());
+assertThat(ids(link)).containsExactly("id-11", "id-10");
+}
+
+@Test void shouldDropACandidateAfterALiveMessageOfAnotherPublisher() {
+Subscription s = subscribe(subscription("s", HERE, 1, 0));
+deliveries.live(Keys.ofPublisher("b"), RetainedRecord.publication("a", "b", null), new SourcePosition(1, 1, 3), List.of(HERE.handle()));
+handOut(kept("a", Keys.ofPublisher("a"), 10), Set.of(s), Map.of());
+assertThat(link.publishes()).isEmpty();
+}
+
+@ParameterizedTest @CsvSource({"0, 0", "0, 1", "1, 0", "1, 1"})
+void shouldSendAllRetainedMessagesBetweenEarlierAndLaterCopies(int retainedQos, int liveQos) {
+RecordingLink slow = edge.connect("slow");
+LongStream.range(0, 150).forEach(number -> offerLive(number, liveQos));
+snapshot = LongStream.range(150, 1_300).mapToObj(number -> kept("a", "e" + number, number)).toList();
+RetainedSource.Matches matches = serve(subscription("slow", HERE, retainedQos, 0));
+offerLive(1_300, liveQos);
+var sent = matches.send();
+
+for (int acknowledged = 0; acknowledged < slow.publishes().size(); acknowledged++) {
+  edge.acknowledge(slow, slow.publishes().get(acknowledged));
+  runLoop();
+}
+
+assertThat(sent).isDone();
+assertThat(ids(slow)).isEqualTo(LongStream.rangeClosed(0, 1_300).mapToObj(number -> "id-" + number).toList());
+assertThat(edge.outboxes().bufferedBytes()).isZero();
+}
+
+private void offerLive(long number, int qos) {
+Retained message = kept("a", "e", number);
+edge.outboxes().offer(new Recipient("slow", qos, List.of(), List.of(), RetainFlag.CLEARED, null), message.ref(), message.message(), 0);
+edge.outboxes().flush();
+}
+
+private static List<String> ids(RecordingLink of) { return of.publishes().stream().map(each -> each.message().publication().getPublicationId()).toList(); }
 }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class RetainedFeedTest {
@@ -60,15 +61,21 @@ class RetainedFeedTest {
         feed.changed(retained);
     }
 
-    private void subscribed(Subscription subscription, long since) {
-        feed.subscribed(new RetainedRequest(subscription, since, true), 0);
-        feed.serve(since, 0);
-    }
+/** Searches after the SUBSCRIBE has stopped waiting, so that all matches become candidates. */
+private void subscribed(Subscription subscription) {
+feed.search(new RetainedLookup(List.of(new RetainedRequest(subscription, false)), CompletableFuture.completedFuture(RetainedLookup.Snapshot.EMPTY)), retained -> false, 0);
+}
+
+private List<Long> snapshot(boolean replaces, long routedUpTo) {
+var lookup = new RetainedLookup(List.of(new RetainedRequest(S, replaces)), new CompletableFuture<>());
+feed.search(lookup, retained -> retained.position().offset() <= routedUpTo, 0);
+return lookup.result().join().matches().values().stream().flatMap(List::stream).map(retained -> retained.position().offset()).toList();
+}
 
     private List<String> due(long upTo) {
         return feed.due(r -> r.position().offset() <= upTo, 500).stream()
                 .map(h -> h.retained().position().offset() + " "
-                        + h.subscriptions().stream().map(Subscription::client).toList()
+                        + h.requests().stream().map(request -> request.subscription.client()).toList()
                         + h.neighborhoods().keySet().size())
                 .toList();
     }
@@ -79,17 +86,17 @@ class RetainedFeedTest {
         retain(kept("a/2", "in", 2));
         retain(kept("b", "in", 4));
         retain(kept("a/1", "out", 5));
-        subscribed(S, 1);
+        subscribed(S);
         assertThat(due(9)).containsExactly("2 [s]0", "3 [s]0");
         assertThat(feed.isWaiting()).isFalse();
-        subscribed(PLAIN, 2);
+        subscribed(PLAIN);
         assertThat(due(9)).containsExactly("2 [p]0", "3 [p]0", "4 [p]0", "5 [p]0");
     }
 
     @Test
     void shouldWaitUntilWhatCameBeforeIsRouted() {
         retain(kept("a/1", "in", 3));
-        subscribed(S, 1);
+        subscribed(S);
         assertThat(due(2)).isEmpty();
         assertThat(feed.isWaiting()).isTrue();
         assertThat(due(3)).containsExactly("3 [s]0");
@@ -98,7 +105,7 @@ class RetainedFeedTest {
     @Test
     void shouldDeliverWhatComesToBeRetainedWithinTheGracePeriodOnly() {
         retain(kept("z", "z", 1));
-        subscribed(S, 1);
+        subscribed(S);
         retain(kept("a/1", "in", 3));
         feed.tick(GRACE - 1);
         retain(kept("a/2", "in", 4));
@@ -110,7 +117,7 @@ class RetainedFeedTest {
     @Test
     void shouldDeliverOnlyTheLastOfAKeyButNotWaitForIt() {
         retain(kept("a/1", "in", 1));
-        subscribed(S, 1);
+        subscribed(S);
         for (int offset = 2; offset < 10; offset++) {
             retain(kept("a/1", "in", offset));
         }
@@ -128,7 +135,7 @@ class RetainedFeedTest {
     void shouldDeliverNothingThatWasClearedOrHasExpired() {
         retain(kept("a/1", "in", 1));
         retain(kept("a/2", "in", 2, -1L));
-        subscribed(S, 1);
+        subscribed(S);
         table.clear(kept("a/1", "in", 3).key(), version(3));
         feed.cleared(kept("a/1", "in", 3).key(), version(3));
         assertThat(due(9)).isEmpty();
@@ -138,15 +145,14 @@ class RetainedFeedTest {
     @Test
     void shouldDeliverToANeighborhoodWhatEnteredIt() {
         retain(kept("a/1", "new", 1));
-        subscribed(S, 7);
+        subscribed(S);
         due(9);
-        feed.subscribed(new RetainedRequest(S, 8, true), 0);
         members.put(HERE, Set.of("in", "new"));
         feed.entered(HERE, Set.of("new", "other"), 0);
         List<RetainedCandidate> due = feed.due(r -> true, 0);
         assertThat(due).singleElement().satisfies(h -> {
-            assertThat(h.subscriptions()).isEmpty();
-            assertThat(h.neighborhoods()).as("those after it see it there").containsExactly(Map.entry(HERE, 7L));
+            assertThat(h.requests()).isEmpty();
+            assertThat(h.neighborhoods()).as("those after it see it there").containsExactly(Map.entry(HERE, 1L));
         });
         retain(kept("a/1", "other", 2));
         feed.tick(GRACE);
@@ -154,27 +160,15 @@ class RetainedFeedTest {
         assertThat(due(9)).as("also what is retained only now").containsExactly("2 []1");
     }
 
-    @Test
-    void shouldWaitWithNewSubscriptionsUntilSomethingIsRetained() {
-        feed.subscribed(new RetainedRequest(S, 1, true), 0);
-        feed.subscribed(new RetainedRequest(PLAIN, 2, false), 0);
-        assertThat(feed.hasPending()).isFalse();
-        retain(kept("a/1", "in", 1));
-        assertThat(feed.hasPending()).isTrue();
-        assertThat(feed.neighborhoods()).containsExactly(HERE);
-        assertThat(feed.lastPending()).isEqualTo(2);
-        feed.serve(2, 0);
-        assertThat(due(9)).containsExactly("1 [s]0");
-    }
+@Test void shouldWaitForTheWatermarkOnlyIfTheSubscriptionReplacesAnother() {
+retain(kept("a/1", "in", 3));
+retain(kept("a/2", "in", 2));
+assertThat(snapshot(false, 0)).containsExactly(2L, 3L);
+assertThat(feed.isWaiting()).isFalse();
+assertThat(snapshot(true, 2)).containsExactly(2L);
+assertThat(due(3)).containsExactly("3 [s]0");
+}
 
-    @Test
-    void shouldForgetSubscriptionsThatThereWasNothingFor() {
-        feed.subscribed(new RetainedRequest(S, 1, true), 0);
-        feed.tick(GRACE);
-        retain(kept("a/1", "in", 1));
-        assertThat(feed.hasPending()).isFalse();
-        assertThat(feed.isWaiting()).isFalse();
-    }
 
     @Test
     void shouldGoThroughTheNeighborhoodWhenThatIsSmaller() {
@@ -182,7 +176,7 @@ class RetainedFeedTest {
             retain(kept("a/1", "e" + i, i));
         }
         members.put(HERE, Set.of("e3", "e5", "nothing"));
-        subscribed(S, 1);
+        subscribed(S);
         assertThat(due(99)).containsExactly("3 [s]0", "5 [s]0");
     }
 }

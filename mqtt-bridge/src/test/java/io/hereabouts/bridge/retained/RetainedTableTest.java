@@ -42,7 +42,7 @@ class RetainedTableTest {
         assertThat(table.bytes()).isPositive();
         table.forget(KEY);
         assertThat(table.bytes()).isZero();
-        assertThat(table.entityCount()).isZero();
+        assertThat(table.ofEntity("e")).isEmpty();
     }
 
     @Test

@@ -1,0 +1,87 @@
+package io.hereabouts.bridge.retained;
+
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Retained messages sorted by topic name. A search skips each range of names that cannot match, so it visits as many
+ * names as a search in a tree of topic levels would. Unlike such a tree, the index takes no memory for each level. Not
+ * thread-safe.
+ */
+public final class RetainedIndex<V> {
+
+    /** Sorts before every character of a topic name or an entity id. */
+    private static final String LOWEST = "\0";
+
+    /** The character after the slash: {@code a0} sorts directly after all names that begin with {@code a/}. */
+    private static final char AFTER_SLASH = '/' + 1;
+
+    /** How many entries all searches have visited; visible to tests. */
+    long visited;
+
+    private final NavigableMap<RetainedKey, V> sorted =
+            new TreeMap<>(Comparator.comparing(RetainedKey::topic).thenComparing(RetainedKey::entity));
+
+    public void put(RetainedKey key, V value) { sorted.put(key, value); }
+
+    public void remove(RetainedKey key) { sorted.remove(key); }
+
+    public int size() { return sorted.size(); }
+
+    /** Returns a new list of at most {@code limit} values whose topic names match the filter. */
+    public List<V> matching(TopicFilter filter, int limit) {
+        String[] levels = filter.value().split("/", -1);
+        List<V> found = new ArrayList<>();
+        var entries = sorted.entrySet().iterator();
+        while (found.size() < limit && entries.hasNext()) {
+            Map.Entry<RetainedKey, V> entry = entries.next();
+            visited++;
+            if (filter.matches(entry.getKey().topic())) {
+                found.add(entry.getValue());
+                continue;
+            }
+            String next = nextPossibleMatch(levels, entry.getKey().topic());
+            if (next == null) {
+                break;
+            }
+            entries = sorted.tailMap(new RetainedKey(next, LOWEST)).entrySet().iterator();
+        }
+        return found;
+    }
+
+    /** Returns a lower bound for the matches after a name that does not match, or null if there can be none. */
+    private static @Nullable String nextPossibleMatch(String[] filter, String name) {
+        int start = 0;
+        for (String level : filter) {
+            if (start > name.length() || level.equals("#")) {
+                return name + LOWEST;
+            }
+            int slash = name.indexOf('/', start);
+            int end = slash < 0 ? name.length() : slash;
+            if (!level.equals("+") && !level.equals(name.substring(start, end))) {
+                String wanted = name.substring(0, start) + level;
+                if (name.compareTo(wanted) < 0) {
+                    return wanted;
+                }
+                // For example, "a-b" sorts between "a" and "a/b".
+                if (name.compareTo(wanted + "/") < 0) {
+                    return wanted + "/";
+                }
+                break;
+            }
+            start = end + 1;
+        }
+        if (start > name.length()) {
+            // Only the leading '$' of the name has prevented a match.
+            return name + LOWEST;
+        }
+        return start == 0 ? null : name.substring(0, start - 1) + AFTER_SLASH;
+    }
+}
