@@ -39,16 +39,13 @@ final class Downloader {
     private static final long REPORT_MILLIS = 5_000;
     private static final long RETRY_MILLIS = 30_000;
 
-    /** What all connections use. */
-    record Shared(
-            EdgeRuntime runtime,
-            JournalThread thread,
-            JournalStore store,
-            FieldJournal journal,
-            StoredMembers members,
-            Demands demands) {}
 
-    private final Shared edge;
+    private final EdgeRuntime runtime;
+private final JournalThread thread;
+private final JournalStore store;
+private final FieldJournal journal;
+private final StoredMembers members;
+private final Demands demands;
     private final UplinkConnection connection;
     private final FieldMetrics metrics;
     private final UserPropertyNames names;
@@ -65,12 +62,12 @@ final class Downloader {
     private long retryAt = JournalThread.ticks() + RETRY_MILLIS;
     private Set<Demand> refusedBefore = Set.of();
 
-    Downloader(Shared edge, UplinkConnection connection, FieldMetrics metrics) {
-        this.edge = edge;
+    Downloader(EdgeRuntime runtime, JournalThread thread, JournalStore store, FieldJournal journal, StoredMembers members, Demands demands, UplinkConnection connection, FieldMetrics metrics) {
+        this.runtime = runtime;this.thread = thread;this.store = store;this.journal = journal;this.members = members;this.demands = demands;
         this.connection = connection;
         this.metrics = metrics;
-        this.names = edge.runtime.config().names();
-        edge.store
+        this.names = runtime.config().names();
+        store
                 .value(SUBSCRIBED, Filter[].class)
                 .ifPresent(filters -> Stream.of(filters).map(Demand::of).forEach(inSession::add));
     }
@@ -88,13 +85,13 @@ final class Downloader {
             asked.keySet().removeAll(refusedBefore);
             changes = refusedBefore.isEmpty() ? changes : -1;
         }
-        if (changes != edge.demands.changes()) {
-            changes = edge.demands.changes();
-            reconcile(edge.demands.all());
+        if (changes != demands.changes()) {
+            changes = demands.changes();
+            reconcile(demands.all());
         }
 // The retained messages that came before a SUBACK must be in the journal before the subscriber is served.
 storeReceived();
-        edge.demands.answer(asked::get);
+        demands.answer(asked::get);
         if (now >= reportAt) {
             reportAt = now + REPORT_MILLIS;
             report();
@@ -103,7 +100,7 @@ storeReceived();
 
 private void storeReceived() {
         while (!unstored.isEmpty() && store(unstored.element())) {
-            edge.thread.afterSync(unstored.remove()::acknowledge);
+            thread.afterSync(unstored.remove()::acknowledge);
         }
     }
 
@@ -115,7 +112,7 @@ private void storeReceived() {
         }
         if (!unwanted.isEmpty()) {
             // this edge would not hear of their changes any more
-            edge.journal.forgetRetained(topic -> unwanted.stream()
+            journal.forgetRetained(topic -> unwanted.stream()
                             .anyMatch(each -> each.topicFilter().matches(topic))
                     && wanted.stream().noneMatch(each -> each.topicFilter().matches(topic)));
         }
@@ -128,7 +125,7 @@ private void storeReceived() {
     }
 
     private void storeSession() {
-        edge.store.put(
+        store.put(
                 Map.of(
                         SUBSCRIBED,
                         Codec.encode(inSession.stream().map(Demand::toFilter).toList())),
@@ -173,8 +170,8 @@ private void storeReceived() {
         neighborhoods()
                 .forEach(each -> digests.put(
                         each.value(),
-                        edge.members.of(each).map(known -> known.digest).orElse("")));
-        connection.send(Framing.encode(new FieldReport(edge.store.backlog(), digests)), refusal -> {});
+                        members.of(each).map(known -> known.digest).orElse("")));
+        connection.send(Framing.encode(new FieldReport(store.backlog(), digests)), refusal -> {});
     }
 
     private Set<NeighborhoodId> neighborhoods() {
@@ -193,29 +190,29 @@ private void storeReceived() {
 // A live message of QoS 0 must not overtake a retained message of QoS 1.
 storeReceived();
         if (!store(publish)) {
-            edge.runtime.metrics().dropped(DropReason.REFUSED, 0);
+            runtime.metrics().dropped(DropReason.REFUSED, 0);
         }
         publish.acknowledge();
     }
 
     private boolean store(Mqtt5Publish publish) {
-        if (!edge.journal.hasDiskSpace()) {
+        if (!journal.hasDiskSpace()) {
             return false;
         }
         try {
             SpecificRecord record = Framing.decode(publish.getPayloadAsBytes());
-            if (record instanceof Members members) {
-                edge.members.put(members, neighborhoods());
+            if (record instanceof Members received) {
+ members.put(received, neighborhoods());
             } else if (!(record instanceof RelayedPublication relayed)) {
                 throw new UndecodableException(
                         "unexpected " + record.getSchema().getName());
-            } else if (!edge.journal.receive(relayed)) {
+            } else if (!journal.receive(relayed)) {
                 return false;
             } else {
                 metrics.downloaded.increment();
             }
         } catch (UndecodableException e) {
-            edge.runtime.metrics().ignored("undecodable");
+            runtime.metrics().ignored("undecodable");
             LOG.warn("Skipping a message from the uplink: {}", e.getMessage());
         }
         return true;

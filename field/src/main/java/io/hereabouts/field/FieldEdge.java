@@ -44,7 +44,9 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     private final FieldConfig config;
     private final EdgeRuntime runtime;
-    private final Downloader.Shared parts;
+    private final JournalStore store;
+private final JournalThread thread;
+private final StoredMembers members;
     private final JournalSpace space;
     private final Gateways gateways;
     private final Uplink uplink;
@@ -59,15 +61,14 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         this.config = config;
         this.runtime = runtime;
         var devices = new Devices(runtime);
-        var store = new JournalStore(config.directory().resolve("journal"));
-        var thread = runtime.own(new JournalThread(runtime, store));
+        this.store = new JournalStore(config.directory().resolve("journal"));
+        this.thread = runtime.own(new JournalThread(runtime, store));
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());
         var journal = new FieldJournal(store, space, runtime);
-        var members = new StoredMembers(journal);
+        this.members = new StoredMembers(journal);
         var demands = new Demands(thread, runtime.clock(), config.neighborhoods());
-        this.parts = new Downloader.Shared(runtime, thread, store, journal, members, demands);
         this.gateways = new Gateways(runtime, journal, store);
-        this.uplink = new Uplink(config, parts, gateways, metrics);
+        this.uplink = new Uplink(config, runtime, thread, store, journal, members, demands, gateways, metrics);
         var table = new SessionTable(
                 new ClientLocations(config.edge().publish().locations().maxAge()));
         var router = new LocalRouter(runtime, table, members, demands, gateways::isAnyOnline);
@@ -94,7 +95,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         space.dispatched(position.offset());
         space.check();
         this.lastStatus = status(Optional.empty());
-        this.group = config.group().map(settings -> new GroupMember(settings, parts, metrics));
+        this.group = config.group().map(settings -> new GroupMember(settings, runtime, thread, store, journal, demands, metrics));
         var broker = new Broker(
                 runtime,
                 devices,
@@ -109,7 +110,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 space::hasFailed);
         router.addStatusListener(broker.statuses());
         group.ifPresent(member -> {
-            var roaming = new Roaming(parts, member, broker.sessions().transfer(), () -> dispatcher
+            var roaming = new Roaming(runtime, thread, store, journal, member, broker.sessions().transfer(), () -> dispatcher
                     .position()
                     .offset());
             thread.execute(() -> {
@@ -130,7 +131,6 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     }
 
     private void start(JournalLog log, DeliveryDispatcher dispatcher, RetainedMessages retained) {
-        JournalThread thread = parts.thread();
         boolean replicates = group.filter(member -> member.replicates).isPresent();
         thread.inEachCommit(uplink::advance);
         log.feed(dispatcher, retained, space);
@@ -179,11 +179,10 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     /** @throws IllegalStateException if the journal's thread does not answer within 5 s */
     public FieldStatus status() {
-        return Futures.await(parts.thread().submit(() -> status(group)), STATUS_TIMEOUT, "read the journal");
+        return Futures.await(thread.submit(() -> status(group)), STATUS_TIMEOUT, "read the journal");
     }
 
     private FieldStatus status(Optional<GroupMember> member) {
-        JournalStore store = parts.store();
         Gateways.Contact contact = gateways.lastContact();
         Path deadLetters = uplink.deadLetters.file;
         return new FieldStatus(
@@ -203,7 +202,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                         space.full().orElse(""),
                         Files.exists(deadLetters) ? deadLetters.toAbsolutePath().toString() : "",
                         store.damage()),
-                new FieldStatus.MembersStatus(parts.members().size(), age(contact.any())),
+                new FieldStatus.MembersStatus(members.size(), age(contact.any())),
                 new FieldStatus.OverlayStatus(
                         config.group()
                                 .map(each -> each.protocol().name().toLowerCase(Locale.ROOT))

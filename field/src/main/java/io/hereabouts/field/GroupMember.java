@@ -47,7 +47,10 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
 
     final Protocol protocol;
     final boolean replicates;
-    private final Downloader.Shared edge;
+    private final JournalThread thread;
+private final JournalStore store;
+private final FieldJournal journal;
+private final Demands demands;
     private final FieldMetrics metrics;
     private final String self;
     private final Transport transport;
@@ -66,17 +69,17 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
     private long refreshAt;
 
     /** @throws IllegalStateException if the port is in use */
-    GroupMember(FieldConfig.Group config, Downloader.Shared edge, FieldMetrics metrics) {
-        String id = edge.runtime().config().edge().value();
-        this.edge = edge;
+    GroupMember(FieldConfig.Group config, EdgeRuntime runtime, JournalThread thread, JournalStore store, FieldJournal journal, Demands demands, FieldMetrics metrics) {
+        String id = runtime.config().edge().value();
+        this.thread = thread;this.store = store;this.journal = journal;this.demands = demands;
         this.metrics = metrics;
         this.self = UplinkProtocol.CLIENT_PREFIX + id;
         this.replicates = config.protocol() == StackSettings.OverlayProtocol.REPLICATE;
         this.protocol = replicates
-                ? new Replicate(edge.journal(), this, this, new SplittableRandom(), BATCH_BYTES)
-                : new Mft(id, edge.runtime().now(), this, this, new SplittableRandom());
+                ? new Replicate(journal, this, this, new SplittableRandom(), BATCH_BYTES)
+                : new Mft(id, runtime.now(), this, this, new SplittableRandom());
         try {
-            this.transport = edge.runtime().own(new Transport(config.transport(), new Events()));
+            this.transport = runtime.own(new Transport(config.transport(), new Events()));
         } catch (IOException e) {
             throw new IllegalStateException(
                     "Cannot listen on port " + config.transport().port() + ": " + e.getMessage() + "; set overlay.port",
@@ -92,13 +95,13 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
     void start() {
         started = true;
         tick();
-        edge.journal().onAppend(entry -> {
-            if ((entry.run() & ~1) == edge.journal().run()) {
+        journal.onAppend(entry -> {
+            if ((entry.run() & ~1) == journal.run()) {
                 appended.add(entry);
             }
         });
-        edge.thread().every(EdgeRuntime.TICK, this::tick);
-        edge.thread().inEachCommit(this::advance);
+        thread.every(EdgeRuntime.TICK, this::tick);
+        thread.inEachCommit(this::advance);
     }
 
     private void tick() {
@@ -111,11 +114,10 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
             }
             return isGone;
         });
-        edge.demands().forgetGonePeers();
+        demands.forgetGonePeers();
     }
 
     private void advance() {
-        Demands demands = edge.demands();
         if (saidChanges != demands.ownChanges() || JournalThread.ticks() >= refreshAt) {
             saidChanges = demands.ownChanges();
             refreshAt = JournalThread.ticks() + Demands.REFRESH.toMillis();
@@ -130,7 +132,7 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
 
     /** The client's session has moved here; from now on it gets what is appended. */
     void arrived(String client) {
-        arrivals.put(client, edge.store().end());
+        arrivals.put(client, store.end());
     }
 
     void left(String client) {
@@ -144,12 +146,12 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
 
     @Override
     public void broadcast(Message message) {
-        edge.thread().afterSync(() -> transport.broadcast(message));
+        thread.afterSync(() -> transport.broadcast(message));
     }
 
     @Override
     public void send(String peer, Message message) {
-        edge.thread().afterSync(() -> transport.send(peer, message));
+        thread.afterSync(() -> transport.send(peer, message));
     }
 
     /** What this edge had before the subscriber came is journaled once more, for it alone. */
@@ -157,14 +159,14 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
     public void deliver(String subscriber, Entry publication, boolean replayed) {
         try {
             RelayedPublication relayed = Framing.decode(publication.body(), RelayedPublication.class);
-            OptionalLong known = edge.store()
+            OptionalLong known = store
                     .offsetOf(UplinkProtocol.publicationId(
                             relayed, Framing.decode(relayed.getPublication(), Publication.class)));
             boolean isMissed =
                     replayed && known.isPresent() && known.getAsLong() < arrivals.getOrDefault(subscriber, 0L);
             if ((known.isEmpty() || isMissed)
-                    && !(edge.journal().hasDiskSpace()
-                            && edge.journal()
+                    && !(journal.hasDiskSpace()
+                            && journal
                                     .receive(RelayedPublication.newBuilder(relayed)
                                             .setRecipient(isMissed ? subscriber : "")
                                             .build()))) {
@@ -183,11 +185,11 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
             listeners.forEach(listener -> listener.accept(subscriber, filters));
         } else if (replicates) {
             try {
-                edge.demands()
+                demands
                         .ofPeer(
                                 subscriber,
                                 filters.stream().map(Demand::of).collect(Collectors.toSet()),
-                                edge.journal().receivedAt(Replicate.keyOf(subscriber)));
+                                journal.receivedAt(Replicate.keyOf(subscriber)));
             } catch (IllegalArgumentException e) {
                 metrics.rejected.increment();
             }
@@ -203,8 +205,8 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
     private final class Events implements Transport.Listener {
         @Override
         public void received(String peer, Message message, Runnable processed) {
-            edge.thread().execute(() -> {
-                edge.thread().afterSync(processed);
+            thread.execute(() -> {
+                thread.afterSync(processed);
                 if (started) {
                     if (peers.put(peer, JournalThread.ticks()) == null) {
                         LOG.warn("Found peer {}", peer);
@@ -216,12 +218,12 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
 
         @Override
         public void confirmed(String peer, Message message) {
-            edge.thread().execute(() -> protocol.confirmed(peer, message));
+            thread.execute(() -> protocol.confirmed(peer, message));
         }
 
         @Override
         public void linkDown(String peer, List<Message> unconfirmed) {
-            edge.thread().execute(() -> protocol.linkDown(peer, unconfirmed));
+            thread.execute(() -> protocol.linkDown(peer, unconfirmed));
         }
 
         @Override

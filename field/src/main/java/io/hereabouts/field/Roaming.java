@@ -72,7 +72,9 @@ final class Roaming implements SessionTransfer.Listener {
     /** A session that was offered, and waits for its last cursor. */
     private record Awaited(Header header, long deadline) {}
 
-    private final Downloader.Shared edge;
+    private final JournalThread thread;
+private final JournalStore store;
+private final FieldJournal journal;
     private final EdgeRuntime runtime;
     private final GroupMember group;
     private final SessionTransfer sessions;
@@ -87,15 +89,15 @@ final class Roaming implements SessionTransfer.Listener {
     private final AtomicBoolean hasNewPublications = new AtomicBoolean();
 
     /** @param dispatched the offset up to which the journal has been delivered from */
-    Roaming(Downloader.Shared edge, GroupMember group, SessionTransfer sessions, LongSupplier dispatched) {
-        this.edge = edge;
-        this.runtime = edge.runtime();
+    Roaming(EdgeRuntime runtime, JournalThread thread, JournalStore store, FieldJournal journal, GroupMember group, SessionTransfer sessions, LongSupplier dispatched) {
+        this.thread = thread;this.store = store;this.journal = journal;
+        this.runtime = runtime;
         this.group = group;
         this.sessions = sessions;
         this.dispatched = dispatched;
         runtime.loop().execute(() -> sessions.addListener(this));
         group.onSession((client, filters) -> runtime.loop().execute(() -> subscribedElsewhere(client, filters)));
-        edge.journal().onAppend(entry -> {
+        journal.onAppend(entry -> {
             if (!entry.holdsState()) {
                 hasNewPublications.set(true);
             } else if (entry.name().startsWith(CURSOR)) {
@@ -130,7 +132,7 @@ final class Roaming implements SessionTransfer.Listener {
         SessionTransfer.Snapshot session = sessions.export(client).orElse(null);
         if (session == null) {
             if (announced.remove(client) != null) {
-                edge.thread().execute(() -> forget(client));
+                thread.execute(() -> forget(client));
             }
             return;
         }
@@ -140,7 +142,7 @@ final class Roaming implements SessionTransfer.Listener {
                 session.subscriptions());
         if (!filters.equals(announced.put(client, filters))) {
             storeCursor(client, session, !isConnected(session));
-            edge.thread().execute(() -> group.protocol.subscribe(client, filters));
+            thread.execute(() -> group.protocol.subscribe(client, filters));
         }
     }
 
@@ -148,7 +150,7 @@ final class Roaming implements SessionTransfer.Listener {
         group.left(client);
         group.protocol.subscribe(client, Set.of());
         if (group.replicates) {
-            edge.journal().put(CURSOR + client, new byte[0]);
+            journal.put(CURSOR + client, new byte[0]);
         }
     }
 
@@ -167,13 +169,13 @@ final class Roaming implements SessionTransfer.Listener {
         }
         StoredQueue queue = session.cursor().getQueue();
         SessionCursor cursor = sessions.withEvents(client, session);
-        edge.thread().execute(() -> {
-            VersionVector delivered = edge.journal().versionsBefore(queue.getOffset());
+        thread.execute(() -> {
+            VersionVector delivered = journal.versionsBefore(queue.getOffset());
             List<Long> triples = queue.getWatermarks();
             for (int i = 0; i + 2 < triples.size(); i += 3) {
                 delivered.advance(triples.get(i + 1).intValue(), triples.get(i + 2));
             }
-            edge.journal().put(CURSOR + client, Codec.encode(new Cursor(released, delivered, Framing.encode(cursor))));
+            journal.put(CURSOR + client, Codec.encode(new Cursor(released, delivered, Framing.encode(cursor))));
         });
     }
 
@@ -203,7 +205,7 @@ final class Roaming implements SessionTransfer.Listener {
         if (other != null && here.isPresent()) {
             storeCursor(client, here.get(), /* released= */ true);
             long from = here.get().cursor().getQueue().getOffset();
-            edge.thread().execute(() -> replay(client, from));
+            thread.execute(() -> replay(client, from));
         }
         sessions.evict(client, other == null ? runtime.config().edge() : EdgeId.of(other.header.edge), other != null);
     }
@@ -211,15 +213,15 @@ final class Roaming implements SessionTransfer.Listener {
     private void replay(String client, long from) {
         group.left(client);
         List<JournalStore.Row> rows =
-                group.replicates ? List.of() : edge.store().read(from, REPLAY_BYTES);
+                group.replicates ? List.of() : store.read(from, REPLAY_BYTES);
         rows.stream()
-                .filter(row -> JournalLog.parse(row, edge.runtime().config().names())
+                .filter(row -> JournalLog.parse(row, runtime.config().names())
                         .filter(each -> !each.relayed().getRetained()
                                 && Set.of("", client).contains(each.relayed().getRecipient()))
                         .isPresent())
-                .forEach(row -> group.protocol.replay(client, edge.journal().outgoing(row)));
+                .forEach(row -> group.protocol.replay(client, journal.outgoing(row)));
         if (!rows.isEmpty()) {
-            edge.thread().execute(() -> replay(client, rows.get(rows.size() - 1).offset() + 1));
+            thread.execute(() -> replay(client, rows.get(rows.size() - 1).offset() + 1));
         }
     }
 
@@ -251,13 +253,13 @@ final class Roaming implements SessionTransfer.Listener {
         announced.put(client, Set.of());
         if (resumes && !group.replicates) {
             sessions.release(client, bare);
-            edge.thread().execute(() -> group.arrived(client));
+            thread.execute(() -> group.arrived(client));
             return;
         }
         Set<Filter> claim = filters(
                 header(request.identity().user(), header.aclDigest, request.expirySeconds(), true),
                 resumes ? other.subscriptions : List.of());
-        edge.thread().execute(() -> group.protocol.subscribe(client, claim));
+        thread.execute(() -> group.protocol.subscribe(client, claim));
         if (resumes) {
             awaited.put(client, new Awaited(header, JournalThread.ticks() + RELEASE_MILLIS));
             resume(client);
@@ -268,7 +270,7 @@ final class Roaming implements SessionTransfer.Listener {
     private void resume(String client) {
         Awaited session = awaited.get(client);
         if (session != null) {
-            EdgeLoop.watch(edge.thread()
+            EdgeLoop.watch(thread
                     .submit(() -> lastCursor(client, session))
                     .thenAcceptAsync(
                             found -> found.filter(cursor -> awaited.remove(client, session))
@@ -279,7 +281,7 @@ final class Roaming implements SessionTransfer.Listener {
 
     /** For the journal's thread. */
     private Optional<SessionCursor> lastCursor(String client, Awaited session) {
-        Entry state = edge.journal().state(CURSOR + client);
+        Entry state = journal.state(CURSOR + client);
         EdgeId self = runtime.config().edge();
         try {
             Cursor cursor = Codec.decode(state == null ? new byte[0] : state.body(), Cursor.class);
@@ -297,7 +299,7 @@ final class Roaming implements SessionTransfer.Listener {
             StoredQueue queue = StoredQueue.newBuilder(
                             Objects.requireNonNullElse(stored.getQueue(), StoredOutbox.emptyAt(self, 0)))
                     .setEdge(self.value())
-                    .setOffset(edge.journal().firstBeyond(cursor.delivered))
+                    .setOffset(journal.firstBeyond(cursor.delivered))
                     .setWatermarks(watermarks)
                     .build();
             return Optional.of(SessionCursor.newBuilder(cursor(session.header, queue))
@@ -307,7 +309,7 @@ final class Roaming implements SessionTransfer.Listener {
                     .build());
         } catch (IllegalArgumentException | UndecodableException e) {
             return Optional.of(cursor(
-                    session.header, StoredOutbox.emptyAt(self, edge.store().end())));
+                    session.header, StoredOutbox.emptyAt(self, store.end())));
         }
     }
 

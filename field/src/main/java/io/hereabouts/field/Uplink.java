@@ -1,6 +1,7 @@
 package io.hereabouts.field;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.subscription.Verdict;
 import java.net.URI;
 import java.util.ArrayList;
@@ -29,7 +30,12 @@ final class Uplink implements UplinkConnection.Listener {
     private record Session(Uploader up, Downloader down) {}
 
     private final FieldConfig config;
-    private final Downloader.Shared edge;
+    private final EdgeRuntime runtime;
+private final JournalThread thread;
+private final JournalStore store;
+private final FieldJournal journal;
+private final StoredMembers members;
+private final Demands demands;
     private final Gateways gateways;
     private final FieldMetrics metrics;
     final DeadLetterFile deadLetters;
@@ -56,9 +62,9 @@ final class Uplink implements UplinkConnection.Listener {
     private long outageSince;
     private String problem = "";
 
-    Uplink(FieldConfig config, Downloader.Shared edge, Gateways gateways, FieldMetrics metrics) {
+    Uplink(FieldConfig config, EdgeRuntime runtime, JournalThread thread, JournalStore store, FieldJournal journal, StoredMembers members, Demands demands, Gateways gateways, FieldMetrics metrics) {
         this.config = config;
-        this.edge = edge;
+        this.runtime = runtime;this.thread = thread;this.store = store;this.journal = journal;this.members = members;this.demands = demands;
         this.gateways = gateways;
         this.metrics = metrics;
         this.deadLetters = new DeadLetterFile(config.directory());
@@ -69,7 +75,7 @@ final class Uplink implements UplinkConnection.Listener {
         long now = JournalThread.ticks();
         List<URI> addresses = config.uplink().addresses();
         if (connection == null && !stopped && !addresses.isEmpty() && now >= connectAt) {
-            connection = new UplinkConnection(addresses.get(attempts % addresses.size()), config, edge.thread(), this);
+            connection = new UplinkConnection(addresses.get(attempts % addresses.size()), config, thread, this);
             // longer than the silence, since a PINGREQ would wait behind a large message too
             connection.open((int) (silence / 750));
         }
@@ -81,7 +87,7 @@ final class Uplink implements UplinkConnection.Listener {
             failed("cannot write to " + deadLetters.file, UplinkConnection.Failure.LOST);
         }
         if (session == null) {
-            edge.demands().answer(demand -> Verdict.GRANTED);
+            demands.answer(demand -> Verdict.GRANTED);
         } else {
             session.down.advance();
             session.up.advance();
@@ -91,11 +97,11 @@ final class Uplink implements UplinkConnection.Listener {
     @Override
     public void connected(boolean sessionPresent) {
         UplinkConnection open = Objects.requireNonNull(connection);
-        Downloader down = new Downloader(edge, open, metrics);
+        Downloader down = new Downloader(runtime, thread, store, journal, members, demands, open, metrics);
         if (!sessionPresent && down.hadSubscriptions()) {
             LOG.warn("The uplink has no session of this edge any more; what waited in it is lost");
         }
-        session = new Session(new Uploader(open, edge.journal(), edge.store(), gateways, deadLetters, metrics), down);
+        session = new Session(new Uploader(open, journal, store, gateways, deadLetters, metrics), down);
         heardAt = JournalThread.ticks();
         connectedAt = heardAt;
         early.forEach(down::received);
@@ -130,7 +136,7 @@ final class Uplink implements UplinkConnection.Listener {
                         "Reached uplink {} after {} s; backlog: {}",
                         address(),
                         (heardAt - outageSince) / 1_000,
-                        edge.store().backlog());
+                        store.backlog());
             }
             problem = "";
         }
