@@ -42,7 +42,7 @@ public final class FieldEdges {
 
     private final Map<String, Backlog> backlogs = new ConcurrentHashMap<>();
 
-    /** Of the edge's thread; null until a field edge needs it. */
+    /** Created when a field edge first asks for members. Owned by the edge loop. */
     private @Nullable MemberReader members;
 
     public FieldEdges(
@@ -67,7 +67,9 @@ public final class FieldEdges {
                 .sum());
     }
 
-    /** How many publications wait at the field edge with this client id; empty if it has not said for 30 s. */
+    /**
+     * The backlog, in publications, of the field edge with this client id; empty without a report in the last 30 s.
+     */
     public Optional<Long> backlog(String client) {
         return Optional.ofNullable(backlogs.get(client)).map(Backlog::publications);
     }
@@ -85,11 +87,18 @@ public final class FieldEdges {
 
     /** The uploads of one connection. For one thread. */
     public interface Upload {
-        /** Runs the write unless the publication is a duplicate; completes when Kafka has it and all before it. */
+        /**
+         * Runs the write unless the upload is a duplicate. Completes when Kafka has this upload and all earlier
+         * uploads of its epoch.
+         */
         CompletableFuture<Void> write(RelayedPublication relayed, Supplier<CompletableFuture<Void>> write);
     }
 
-    /** @param user that the connection has proved to be; empty if it is anonymous */
+    /**
+     * Begins the uploads of a connection.
+     *
+     * @param user the authenticated user; empty for an anonymous connection
+     */
     public Upload open(String user) {
         Map<SessionKey, Uploads.Chain> chains = new HashMap<>();
         return (relayed, write) ->
@@ -97,8 +106,10 @@ public final class FieldEdges {
     }
 
     /**
-     * @param answer is given, on any thread, the members that have changed of neighborhoods that the client subscribes
-     * to
+     * Processes the periodic report of a field edge.
+     *
+     * @param answer receives, on any thread, the members of each subscribed neighborhood whose digest differs from the
+     * reported one
      */
     public void report(String client, FieldReport report, Consumer<Members> answer) {
         runtime.loop().execute(() -> {

@@ -26,17 +26,19 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * Answers field edges' questions for the members of neighborhoods, from the Kafka topic {@code filters} as far as it
- * was written when they asked. Has a thread of its own, which only {@link #ask} may be called beside.
+ * Reads the members of neighborhoods for field edges. Each answer includes all that the Kafka topic {@code filters}
+ * contained when the field edge asked. Runs on its own thread; only {@link #ask} is thread-safe.
  */
 final class MemberReader {
-    /** What is kept of a neighborhood, and what the overlay carries, must fit a small machine. */
+    /**
+     * The limit for the encoded members of one neighborhood. They must fit a small machine and a frame of the overlay.
+     */
     private static final int MAX_BYTES = 4 << 20;
 
     private static final long FOLLOW_MILLIS = 60_000;
     private static final long IDLE_MILLIS = 100;
 
-    /** @param digest of what the field edge has */
+    /** @param digest identifies the members and the status that the field edge has stored */
     record Question(NeighborhoodStatus status, String digest, Consumer<Members> answer) {
         NeighborhoodId neighborhood() {
             return NeighborhoodId.of(status.getNeighborhood());
@@ -63,7 +65,10 @@ final class MemberReader {
         return new TopicFollower(reader, this::poll);
     }
 
-    /** It is answered only if the members differ, and not at all if too many wait: field edges ask again. */
+    /**
+     * Queues a question, which is answered only if the digest differs. A full queue drops the question, because field
+     * edges ask again.
+     */
     void ask(Question question) {
         var unused = asked.offer(question);
     }
@@ -94,7 +99,7 @@ final class MemberReader {
         NeighborhoodStatus status = NeighborhoodStatus.newBuilder(question.status())
                 .setEntityCount(members.count)
                 .build();
-        // not of the world version, which may differ between the edges that two gateways ask
+        // The digest omits the world version, which may differ between the uplinks of two gateways.
         String digest = NeighborhoodId.ofCanonical(
                         members.digest + status.getMissing() + status.getFailure() + status.getWarning())
                 .value();

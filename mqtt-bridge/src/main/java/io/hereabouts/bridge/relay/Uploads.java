@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deduplicates what field edges upload. They send the publications of an epoch in order, and again from the first that
- * was not acknowledged, so a watermark for each epoch is enough. It is stored in the Kafka topic {@code sessions} every
- * second, where all edges read it. Each user has watermarks of its own, so none can suppress another's publications.
- * Thread-safe.
+ * Deduplicates the uploads of field edges. An epoch is one run of a field edge's process. Its publications are
+ * uploaded in order, and resent from the first unacknowledged one, so one watermark for each epoch is enough. The
+ * watermarks are stored every second in the Kafka topic {@code sessions}, where all edges read them. They are kept per
+ * user, so that no user can suppress another user's publications. Thread-safe.
  */
 final class Uploads {
     private static final Duration IN_MEMORY = Duration.ofHours(1);
@@ -39,7 +39,7 @@ final class Uploads {
         private long usedAt;
         private boolean failed;
 
-        /** Completes when Kafka has all up to {@link #accepted}. */
+        /** Completes when Kafka has all publications up to the sequence number {@link #accepted}. */
         private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
         /** The writes beyond {@link #written}; the chain after a failure reuses those that succeed. */
@@ -57,7 +57,7 @@ final class Uploads {
     private final Runnable duplicate;
     private final Map<SessionKey, Chain> chains = new HashMap<>();
 
-    /** @param duplicate counts one */
+    /** @param duplicate called for each duplicate upload */
     Uploads(SessionRegistry registry, InstantSource clock, Runnable duplicate) {
         this.registry = registry;
         this.clock = clock;
@@ -65,10 +65,11 @@ final class Uploads {
     }
 
     /**
-     * Writes a publication unless it is a duplicate; completes when Kafka has it and all before it. After a failure
-     * all fail that come later on the same connection, since the watermark would pass the one that is missing.
+     * Writes a publication unless it is a duplicate. Completes when Kafka has this publication and all earlier ones of
+     * its epoch. After a failure, all later writes of the epoch on the same connection fail too. Otherwise the
+     * watermark would pass the missing publication.
      *
-     * @param ofConnection empty at first, and the same for all publications of a connection
+     * @param ofConnection the state of one connection: an empty map at first, and then always the same map
      */
     synchronized CompletableFuture<Void> write(
             Map<SessionKey, Chain> ofConnection,

@@ -12,15 +12,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last publication of each topic name and entity that came to this edge when it was published, not as a retained
- * one, and the neighborhoods that it came for. Beyond 64 MiB the least recently used are evicted, because only the last
- * seconds matter. Owned by one thread.
+ * The position of the last live delivery of each topic name and entity, and the neighborhoods that it was routed to.
+ * Only the last seconds matter, so the least recently used entries are evicted beyond 64 MiB. Owned by the edge loop.
  */
 final class LastDeliveredPositions {
 
     private static final long MAX_BYTES = 64L << 20;
 
-    /** About how much memory the objects around a publication take, and around each of its neighborhoods. */
+    /** The estimated memory of an entry, without its key and its handles. */
     private static final int OVERHEAD_BYTES = 300;
 
     private static final int HANDLE_BYTES = 24;
@@ -54,7 +53,7 @@ final class LastDeliveredPositions {
         }
     }
 
-    /** A publication has come. */
+    /** @param arrival a number that grows with each live delivery */
     void record(RetainedKey key, SourcePosition position, List<Long> handles, long arrival) {
         Live live = new Live(position, List.copyOf(handles), arrival);
         Live before = all.put(key, live);
@@ -71,7 +70,10 @@ Live live = all.get(key);
 return live != null && live.arrival() > since && live.handles().contains(handle) ? live.position() : null;
 }
 
-    /** The entity is no longer in the neighborhood. If it comes back, the publication counts as not delivered there. */
+    /**
+     * Forgets the deliveries about an entity that has left a neighborhood, so that its retained messages are sent if
+     * it returns.
+     */
     void left(long handle, String entity) {
         for (RetainedKey key : byEntity.getOrDefault(entity, Set.of())) {
             all.computeIfPresent(key, (k, live) -> {

@@ -16,9 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A publication that is retained for its topic name and entity. Kept as bytes, which take the least memory. Immutable.
- */
+/** A retained message of an ordinary edge. It stays encoded, because that takes the least memory. Immutable. */
 final class Retained extends RetainedMessage {
 
     /** About how much memory the objects around a publication take. */
@@ -49,7 +47,7 @@ RetainedVersion version,
         this.ref = ref;
     }
 
-    /** What a record of {@code retained} says; its value is not to be changed afterwards. */
+    /** Validates a record of {@code retained}. The caller must not change its value afterwards. */
     public static Retained of(RetainedKey key, RetainedVersion version, ConsumerRecord<byte[], byte[]> record)
             throws UndecodableException {
         Message message = Message.of(key.entity(), Framing.decode(record.value(), Publication.class), 0);
@@ -62,7 +60,7 @@ RetainedVersion version,
         return new Retained(key, version, record.value(), RecordRef.of(log, record, publication), message, user);
     }
 
-    /** The user who published it; null if it was written without a security file, or not by an edge. */
+    /** The publishing user; null without a security file, or if no edge has written the record. */
     @Nullable
     String user() {
         return user;
@@ -106,7 +104,7 @@ RetainedVersion version,
         return key;
     }
 
-    /** Where it is among all publications. */
+    /** The position in the Kafka topic {@code publications}. */
     public SourcePosition position() {
         return version.position();
     }
@@ -118,7 +116,7 @@ RetainedVersion version() { return version; }
         return ref.expiresAt();
     }
 
-    /** As it is in Kafka; not to be changed. */
+    /** The value of the Kafka record. The caller must not change it. */
     public byte[] framed() {
         return framed;
     }

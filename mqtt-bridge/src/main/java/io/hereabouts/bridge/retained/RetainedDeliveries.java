@@ -130,12 +130,9 @@ final class RetainedDeliveries {
         return lastSkipped.contains(position, now) ? subscription -> !startOf(subscription).skipped.contains(position, now) : null;
     }
 
-    /**
-     * A publication has come when it was published, not as a retained one, for the subscriptions to these
-     * neighborhoods.
-     */
+    /** Records a live delivery to the neighborhoods with these handles. */
     public void live(String entity, Publication publication, SourcePosition position, List<Long> handles) {
-        // also if it is not retained: an older one that is may be in flight
+        // A message without RETAIN counts too, because an older candidate must not follow it.
         if (publication.getRetain() || !table.isEmpty()) {
             live.record(new RetainedKey(publication.getTopic(), entity), position, handles, ++liveCount);
         }
@@ -149,7 +146,7 @@ final class RetainedDeliveries {
         return handles;
     }
 
-    /** Entities are no longer in a neighborhood. */
+    /** Records that entities have left a neighborhood. */
     public void left(NeighborhoodId neighborhood, Collection<String> entities) {
         entities.forEach(entity -> live.left(neighborhood.handle(), entity));
     }

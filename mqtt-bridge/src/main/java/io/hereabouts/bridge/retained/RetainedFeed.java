@@ -145,7 +145,7 @@ private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>()
         }
     }
 
-    /** What was retained before this position is not retained any more. */
+    /** Drops the candidates that a clear has superseded. */
     public void cleared(RetainedKey key, RetainedVersion clear) {
         Deque<Candidate> ofKey = waiting.get(key);
         if (ofKey != null) {
@@ -156,7 +156,7 @@ private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>()
         }
     }
 
-    /** Entities have come into a neighborhood whose subscriptions are being served. */
+    /** Makes candidates of the retained messages of entities that have entered a neighborhood. */
     public void entered(NeighborhoodId neighborhood, Set<String> entities, long now) {
         Arrival arrival = new Arrival(neighborhood, Set.copyOf(entities), searches, now + graceMillis);
         arrivals.add(arrival);
@@ -173,15 +173,14 @@ while (!recent.isEmpty() && recent.element().until() <= now) { endOldestGracePer
 arrivals.removeIf(each -> each.until() <= now);
 }
 
-    /** Whether candidates wait. */
     public boolean isWaiting() {
         return !waiting.isEmpty();
     }
 
     /**
-     * The candidates that need not wait any longer, in the order of their positions. Of one key only the last.
+     * Removes and returns the candidates that are due, in publishing order. Returns only the newest of each key.
      *
-     * @param routed whether all up to this one has been routed and has reached this edge
+     * @param routed whether the routing watermark has passed a message
      */
     public List<RetainedCandidate> due(Predicate<Retained> routed, long now) {
         List<Candidate> due = new ArrayList<>();
@@ -223,7 +222,7 @@ arrivals.removeIf(each -> each.until() <= now);
         return next;
     }
 
-    /** The exact tests are for the edge's thread. */
+    /** A preselection. The edge loop makes the exact tests of geofences and content filters. */
     private boolean isFor(Subscription subscription, Retained retained) {
         NeighborhoodId neighborhood = subscription.neighborhood();
         return subscription.topicFilter().matches(retained.key().topic())

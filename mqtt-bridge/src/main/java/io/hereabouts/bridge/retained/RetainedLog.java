@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the records of {@code retained} to the table, and detects those out of order. Owned by the thread that reads
- * them.
+ * Applies the records of the Kafka topic {@code retained} to the table, and detects records that are out of order.
+ * Owned by the reader thread.
  */
 final class RetainedLog {
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Retains the last publication of each topic name and entity, and delivers it to new subscriptions and to those whose
- * neighborhood the entity enters. Owned by the edge's thread once started.
+ * neighborhood the entity enters. Owned by the edge loop once started.
  */
 public final class RetainedPublications implements RetainedSource, DeliveryInterceptor {
 
@@ -29,7 +29,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
     private final RetainedReader reader;
     private final RetainedDeliveries deliveries;
 
-    /** Returns when all that is retained has been read. */
+    /** Blocks until the Kafka topic {@code retained} has been read to its end. */
     public RetainedPublications(
             EdgeRuntime runtime,
             PublicationWriter publications,
@@ -54,7 +54,9 @@ runtime.every(EdgeRuntime.SWEEP, () -> reader.follow(subscriptions.neighborhoods
     }
 
     /**
-     * Follows the Kafka topic. A retained publication is delivered only when all that was routed before it has been.
+     * Starts the reader thread.
+     *
+     * @param dispatched how far the edge has dispatched its deliveries; called on the reader thread
      */
     public void start(Supplier<LogPosition> dispatched) {
         reader.start(new RoutingWatermark(runtime, dispatched, generations.get()), deliveries);

@@ -54,7 +54,7 @@ final class RetainedReader {
     /** Time that a record of {@code retained} may take in addition to the publish timeout of its publication. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    /** Candidates for one task of the edge's thread: between tasks it does other things. */
+    /** The most candidates in one task of the edge loop, so that other clients are served in between. */
     private static final int BATCH = 200;
 
 /** Lookups that wait until these end offsets have been read. */
@@ -111,7 +111,7 @@ this.partitions = reader.partitionsOf(runtime.config().topics().retained());
         return loaded;
     }
 
-    /** @param deliveries called on the edge's thread */
+    /** @param deliveries called on the edge loop */
     void start(RoutingWatermark watermark, RetainedDeliveries deliveries) {
         runtime.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries)));
     }

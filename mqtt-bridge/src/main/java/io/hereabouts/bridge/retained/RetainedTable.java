@@ -14,26 +14,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last retained publication of each topic name and entity. Last by the order of {@code publications}: when two
- * edges write under one key, {@code retained} may have them the other way round, and what comes late but is older is
- * not taken. Modified and iterated by one thread, which reads the Kafka topic; any thread may ask whether the limit is
- * reached and what a key has.
+ * The newest retained message of each topic name and entity, as {@link RetainedVersion} defines it. Owned by the
+ * reader thread, except for the methods that are marked as thread-safe.
  */
 final class RetainedTable {
 
-    /** What a record meant for the table. */
+    /** The effect of a record on the table. */
     public enum Change {
-        /** It is what is retained from now on. */
+        /** The record is the newest of its key. */
         APPLIED,
-        /** It is there already. */
+        /** The table already has this version. */
         SAME,
-        /** There is a newer one, which should stand in Kafka, too. */
+        /** The table has a newer version, which must be written again to survive compaction. */
         OLDER
     }
 
-    /**
-     * Memory for clears. They are remembered so that an older publication that comes after one is known to be older.
-     */
+    /** The memory for remembered clears. They keep an older record that arrives late from restoring a value. */
     private static final long MAX_TOMBSTONE_BYTES = 16L << 20;
 
     private final SharedBudget memory;
@@ -43,18 +39,17 @@ private final RetainedIndex<Retained> byTopic = new RetainedIndex<>();
     private final Map<RetainedKey, RetainedVersion> tombstones = new LinkedHashMap<>();
     private long tombstoneBytes;
 
-    /** @param maxBytes of memory for new publications; those that Kafka has are loaded in any case */
+    /** @param maxBytes limits new messages only; messages that are already in Kafka are always loaded */
     RetainedTable(long maxBytes) {
         this.memory = new SharedBudget(maxBytes);
     }
 
-    /** Takes note of a retained publication. */
     public Change put(Retained next) {
         RetainedKey key = next.key();
         Change change = compare(key, next.version());
         if (change == Change.APPLIED) {
             removeTombstone(key);
-            // in one step: a publisher must not take the update of a key for a new key
+            // The value is replaced atomically, so that a concurrent publisher is not charged for a new key.
             Retained before = all.put(key, next);
 byTopic.put(key, next);
  if (before == null && Keys.isEntity(key.entity())) {
@@ -67,7 +62,6 @@ byTopic.put(key, next);
         return change;
     }
 
-    /** Takes note of a clear. */
     public Change clear(RetainedKey key, RetainedVersion version) {
         Change change = compare(key, version);
         if (change == Change.APPLIED) {
@@ -77,16 +71,13 @@ byTopic.put(key, next);
         return change;
     }
 
-    /**
-     * Removes what there is, whatever its position: for a tombstone without a position, which somebody may have written
-     * by hand.
-     */
+    /** Removes a key regardless of its version. An operator can cause this with a tombstone that has no headers. */
     public void forget(RetainedKey key) {
         remove(key);
         removeTombstone(key);
     }
 
-    /** Frees the memory of those that have expired. */
+    /** Removes the messages that have expired at this time, in milliseconds since 1970. */
     public void expire(long now) {
         for (Retained each : List.copyOf(all.values())) {
             if (each.expiresAt() <= now) {
@@ -96,13 +87,12 @@ byTopic.put(key, next);
         }
     }
 
-    /** The position of what stands under a key, be it a publication or a clear; for the changing thread. */
+    /** The version of the key's message or clear; null if neither is known. */
     public @Nullable RetainedVersion version(RetainedKey key) {
         Retained retained = all.get(key);
         return retained == null ? tombstones.get(key) : retained.version();
     }
 
-    /** All about an entity; for the changing thread. */
     public List<Retained> ofEntity(String entity) {
         List<Retained> ofEntity = new ArrayList<>(1);
         for (RetainedKey key : byEntity.getOrDefault(entity, List.of())) {
@@ -118,22 +108,22 @@ byTopic.put(key, next);
 List<Retained> matching(TopicFilter filter, int limit) { return byTopic.matching(filter, limit); }
 
 
-    /** What is retained; for any thread. */
+    /** Thread-safe. */
     public @Nullable Retained get(RetainedKey key) {
         return all.get(key);
     }
 
-    /** For any thread. */
+    /** Thread-safe. */
     public boolean isEmpty() {
         return all.isEmpty();
     }
 
-    /** How many there are; for any thread. */
+    /** Thread-safe. */
     public int size() {
         return all.size();
     }
 
-    /** The estimated memory of the retained publications, including writes in flight to Kafka. For any thread. */
+    /** The estimated memory of the retained publications, including writes in flight to Kafka. Thread-safe. */
     public long bytes() {
         return memory.used();
     }
@@ -144,7 +134,7 @@ List<Retained> matching(TopicFilter filter, int limit) { return byTopic.matching
 
     /**
      * By how many bytes the user's memory would grow with a record of this length under the key. Replacing another
-     * user's publication frees nothing for this user. For any thread.
+     * user's publication frees nothing for this user. Thread-safe.
      */
     long growth(@Nullable String user, RetainedKey key, int framed) {
         Retained before = all.get(key);

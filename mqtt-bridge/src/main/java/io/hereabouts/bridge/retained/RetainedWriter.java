@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes publications that are to be retained: first to {@code publications}, because only then their position in the
- * order of all edges is known, then to {@code retained} with that position. They may be acknowledged when both records
- * are in Kafka. Thread-safe; never blocks.
+ * Writes publications with RETAIN: first to {@code publications}, which gives them a position, and then with that
+ * position to {@code retained}. A publication is acknowledged when Kafka has both records. Thread-safe; never blocks.
  */
 final class RetainedWriter implements Publishing.RetainedSink {
 
@@ -35,10 +34,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
     private final RetainedTable table;
     private final InstantSource clock;
 
-    /**
-     * @param topic {@code retained}
-     * @param table the publications that are retained
-     */
+    /** @param topic the name of the Kafka topic {@code retained} */
     RetainedWriter(PublicationWriter publications, String topic, RetainedTable table, InstantSource clock) {
         this.clock = clock;
         this.publications = publications;
@@ -64,7 +60,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
         byte[] publication = Framing.encode(message);
         boolean clears = !message.getPayload().hasRemaining();
         RetainedKey key = new RetainedKey(message.getTopic(), entity);
-        // Kafka refuses a timestamp from the future, and the clock of a field edge may be wrong
+        // Kafka refuses a timestamp from the future, and the clock of a field edge may be wrong.
         long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
         return publications.write(user, qos, entity, publication, (sender, at, done) -> {
             if (at.offset() < 0) {
@@ -82,9 +78,9 @@ final class RetainedWriter implements Publishing.RetainedSink {
     }
 
     /**
-     * Writes again what stands under a key, because something older was written after it.
+     * Writes the newest version of a key again, because an older record follows it in Kafka.
      *
-     * @param last null if nothing is retained
+     * @param last null if the newest version is a clear
      */
     void rewrite(RetainedKey key, RetainedVersion at, @Nullable Retained last) {
         var record =

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Tracks the watermark up to which publications have been routed and have reached this edge. A router commits an offset
  * only when Kafka has acknowledged all deliveries of what comes before it. So once this edge has read its Kafka topic
  * to where it ended after such a commit, nothing new can come from before the committed offset. A received delivery
- * advances the watermark sooner. For one thread.
+ * advances the watermark sooner. Owned by the reader thread.
  */
 final class RoutingWatermark {
 
@@ -57,7 +57,7 @@ final class RoutingWatermark {
         this.generations = generations;
     }
 
-    /** Looks how far routing has come; waits for Kafka's answer, some seconds at most. */
+    /** Fetches the routers' committed offsets. Blocks for a few seconds at most. */
     void refresh(Generations now) throws InterruptedException {
         generations = now;
         if (end >= 0 && dispatched.get().offset() < end) {
@@ -67,7 +67,7 @@ final class RoutingWatermark {
             reached();
         }
         try {
-            // in this order: what was routed before the commit is before the end
+            // The commits are fetched first, so that all deliveries before them lie before the end offset.
             Map<Source, Long> next = new HashMap<>();
             for (Generation generation : now.all()) {
                 committed(generation, next);
@@ -104,10 +104,14 @@ final class RoutingWatermark {
         });
     }
 
-    /** Whether all publications about the entity, up to this position, have reached this edge if they concern it. */
+    /**
+     * Whether this edge has dispatched all its deliveries from the position's partition, up to the position.
+     *
+     * @param entity determines the partition for a record of version 1.0.0
+     */
     boolean isReached(SourcePosition position, String entity) {
         if (position.generation() < reachedGeneration) {
-            // routers go on with the next generation when they have done with this one
+            // Routers begin a generation only when they have finished the previous one.
             return true;
         }
         for (Generation generation : generations.all()) {

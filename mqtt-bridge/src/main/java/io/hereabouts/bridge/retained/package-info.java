@@ -1,4 +1,4 @@
-/** Retained publications about entities. */
+/** Stores retained messages in Kafka, and sends them to new subscriptions ahead of live messages. */
 @NullMarked
 package io.hereabouts.bridge.retained;
 
