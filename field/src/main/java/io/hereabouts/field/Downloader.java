@@ -39,13 +39,12 @@ final class Downloader {
     private static final long REPORT_MILLIS = 5_000;
     private static final long RETRY_MILLIS = 30_000;
 
-
     private final EdgeRuntime runtime;
-private final JournalThread thread;
-private final JournalStore store;
-private final FieldJournal journal;
-private final StoredMembers members;
-private final Demands demands;
+    private final JournalThread thread;
+    private final JournalStore store;
+    private final FieldJournal journal;
+    private final StoredMembers members;
+    private final Demands demands;
     private final UplinkConnection connection;
     private final FieldMetrics metrics;
     private final UserPropertyNames names;
@@ -62,13 +61,25 @@ private final Demands demands;
     private long retryAt = JournalThread.ticks() + RETRY_MILLIS;
     private Set<Demand> refusedBefore = Set.of();
 
-    Downloader(EdgeRuntime runtime, JournalThread thread, JournalStore store, FieldJournal journal, StoredMembers members, Demands demands, UplinkConnection connection, FieldMetrics metrics) {
-        this.runtime = runtime;this.thread = thread;this.store = store;this.journal = journal;this.members = members;this.demands = demands;
+    Downloader(
+            EdgeRuntime runtime,
+            JournalThread thread,
+            JournalStore store,
+            FieldJournal journal,
+            StoredMembers members,
+            Demands demands,
+            UplinkConnection connection,
+            FieldMetrics metrics) {
+        this.runtime = runtime;
+        this.thread = thread;
+        this.store = store;
+        this.journal = journal;
+        this.members = members;
+        this.demands = demands;
         this.connection = connection;
         this.metrics = metrics;
         this.names = runtime.config().names();
-        store
-                .value(SUBSCRIBED, Filter[].class)
+        store.value(SUBSCRIBED, Filter[].class)
                 .ifPresent(filters -> Stream.of(filters).map(Demand::of).forEach(inSession::add));
     }
 
@@ -89,16 +100,16 @@ private final Demands demands;
             changes = demands.changes();
             reconcile(demands.all());
         }
-// The retained messages that came before a SUBACK must be in the journal before the subscriber is served.
-storeReceived();
+        // The retained messages that came before a SUBACK must be in the journal before the subscriber is served.
+        storeReceived();
         demands.answer(asked::get);
         if (now >= reportAt) {
             reportAt = now + REPORT_MILLIS;
             report();
         }
-}
+    }
 
-private void storeReceived() {
+    private void storeReceived() {
         while (!unstored.isEmpty() && store(unstored.element())) {
             thread.afterSync(unstored.remove()::acknowledge);
         }
@@ -187,8 +198,8 @@ private void storeReceived() {
             unstored.add(publish);
             return;
         }
-// A live message of QoS 0 must not overtake a retained message of QoS 1.
-storeReceived();
+        // A live message of QoS 0 must not overtake a retained message of QoS 1.
+        storeReceived();
         if (!store(publish)) {
             runtime.metrics().dropped(DropReason.REFUSED, 0);
         }
@@ -202,7 +213,7 @@ storeReceived();
         try {
             SpecificRecord record = Framing.decode(publish.getPayloadAsBytes());
             if (record instanceof Members received) {
- members.put(received, neighborhoods());
+                members.put(received, neighborhoods());
             } else if (!(record instanceof RelayedPublication relayed)) {
                 throw new UndecodableException(
                         "unexpected " + record.getSchema().getName());

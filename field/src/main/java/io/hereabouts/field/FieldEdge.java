@@ -45,8 +45,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private final FieldConfig config;
     private final EdgeRuntime runtime;
     private final JournalStore store;
-private final JournalThread thread;
-private final StoredMembers members;
+    private final JournalThread thread;
+    private final StoredMembers members;
     private final JournalSpace space;
     private final Gateways gateways;
     private final Uplink uplink;
@@ -95,7 +95,8 @@ private final StoredMembers members;
         space.dispatched(position.offset());
         space.check();
         this.lastStatus = status(Optional.empty());
-        this.group = config.group().map(settings -> new GroupMember(settings, runtime, thread, store, journal, demands, metrics));
+        this.group = config.group()
+                .map(settings -> new GroupMember(settings, runtime, thread, store, journal, demands, metrics));
         var broker = new Broker(
                 runtime,
                 devices,
@@ -110,9 +111,10 @@ private final StoredMembers members;
                 space::hasFailed);
         router.addStatusListener(broker.statuses());
         group.ifPresent(member -> {
-            var roaming = new Roaming(runtime, thread, store, journal, member, broker.sessions().transfer(), () -> dispatcher
-                    .position()
-                    .offset());
+            var roaming = new Roaming(
+                    runtime, thread, store, journal, member, broker.sessions().transfer(), () -> dispatcher
+                            .position()
+                            .offset());
             thread.execute(() -> {
                 member.start();
                 runtime.loop().execute(roaming::start);

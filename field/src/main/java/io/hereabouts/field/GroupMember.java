@@ -48,9 +48,9 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
     final Protocol protocol;
     final boolean replicates;
     private final JournalThread thread;
-private final JournalStore store;
-private final FieldJournal journal;
-private final Demands demands;
+    private final JournalStore store;
+    private final FieldJournal journal;
+    private final Demands demands;
     private final FieldMetrics metrics;
     private final String self;
     private final Transport transport;
@@ -69,9 +69,19 @@ private final Demands demands;
     private long refreshAt;
 
     /** @throws IllegalStateException if the port is in use */
-    GroupMember(FieldConfig.Group config, EdgeRuntime runtime, JournalThread thread, JournalStore store, FieldJournal journal, Demands demands, FieldMetrics metrics) {
+    GroupMember(
+            FieldConfig.Group config,
+            EdgeRuntime runtime,
+            JournalThread thread,
+            JournalStore store,
+            FieldJournal journal,
+            Demands demands,
+            FieldMetrics metrics) {
         String id = runtime.config().edge().value();
-        this.thread = thread;this.store = store;this.journal = journal;this.demands = demands;
+        this.thread = thread;
+        this.store = store;
+        this.journal = journal;
+        this.demands = demands;
         this.metrics = metrics;
         this.self = UplinkProtocol.CLIENT_PREFIX + id;
         this.replicates = config.protocol() == StackSettings.OverlayProtocol.REPLICATE;
@@ -159,17 +169,15 @@ private final Demands demands;
     public void deliver(String subscriber, Entry publication, boolean replayed) {
         try {
             RelayedPublication relayed = Framing.decode(publication.body(), RelayedPublication.class);
-            OptionalLong known = store
-                    .offsetOf(UplinkProtocol.publicationId(
-                            relayed, Framing.decode(relayed.getPublication(), Publication.class)));
+            OptionalLong known = store.offsetOf(
+                    UplinkProtocol.publicationId(relayed, Framing.decode(relayed.getPublication(), Publication.class)));
             boolean isMissed =
                     replayed && known.isPresent() && known.getAsLong() < arrivals.getOrDefault(subscriber, 0L);
             if ((known.isEmpty() || isMissed)
                     && !(journal.hasDiskSpace()
-                            && journal
-                                    .receive(RelayedPublication.newBuilder(relayed)
-                                            .setRecipient(isMissed ? subscriber : "")
-                                            .build()))) {
+                            && journal.receive(RelayedPublication.newBuilder(relayed)
+                                    .setRecipient(isMissed ? subscriber : "")
+                                    .build()))) {
                 lost(1);
             }
         } catch (UndecodableException e) {
@@ -185,11 +193,10 @@ private final Demands demands;
             listeners.forEach(listener -> listener.accept(subscriber, filters));
         } else if (replicates) {
             try {
-                demands
-                        .ofPeer(
-                                subscriber,
-                                filters.stream().map(Demand::of).collect(Collectors.toSet()),
-                                journal.receivedAt(Replicate.keyOf(subscriber)));
+                demands.ofPeer(
+                        subscriber,
+                        filters.stream().map(Demand::of).collect(Collectors.toSet()),
+                        journal.receivedAt(Replicate.keyOf(subscriber)));
             } catch (IllegalArgumentException e) {
                 metrics.rejected.increment();
             }

@@ -54,7 +54,7 @@ final class JournalLog implements DeliveryLog {
     /** @param next the offset after them */
     private record Rows(List<Parsed> parsed, long next) {}
 
-private record Waiter(long offset, CompletableFuture<Void> dispatched) {}
+    private record Waiter(long offset, CompletableFuture<Void> dispatched) {}
 
     private final EdgeRuntime runtime;
     private final JournalThread thread;
@@ -125,23 +125,28 @@ private record Waiter(long offset, CompletableFuture<Void> dispatched) {}
                         fed = rows.next;
                         feeding = false;
                         space.dispatched(fed);
-completeWaiters();
+                        completeWaiters();
                     });
                 }
             }));
         });
     }
 
-/** Completes, on the journal's thread, when all that is in the journal now has been dispatched. Thread-safe. */
-CompletableFuture<Void> whenDispatched() {
-CompletableFuture<Void> dispatched = new CompletableFuture<>();
-thread.execute(() -> { waiters.add(new Waiter(store.end(), dispatched)); completeWaiters(); });
-return dispatched;
-}
+    /** Completes, on the journal's thread, when all that is in the journal now has been dispatched. Thread-safe. */
+    CompletableFuture<Void> whenDispatched() {
+        CompletableFuture<Void> dispatched = new CompletableFuture<>();
+        thread.execute(() -> {
+            waiters.add(new Waiter(store.end(), dispatched));
+            completeWaiters();
+        });
+        return dispatched;
+    }
 
-private void completeWaiters() {
-while (!waiters.isEmpty() && waiters.element().offset <= fed) { waiters.remove().dispatched.complete(null); }
-}
+    private void completeWaiters() {
+        while (!waiters.isEmpty() && waiters.element().offset <= fed) {
+            waiters.remove().dispatched.complete(null);
+        }
+    }
 
     private void dispatch(Parsed parsed, DeliveryDispatcher dispatcher, RetainedMessages retained) {
         String recipient = parsed.relayed.getRecipient();

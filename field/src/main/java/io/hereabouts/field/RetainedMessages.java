@@ -29,25 +29,34 @@ final class RetainedMessages implements RetainedSource {
     private static final int SEND_IF_NEW = 1;
 
     private static final class Retained extends RetainedMessage {
-final JournalLog.Parsed parsed;
-final Routed routed;
+        final JournalLog.Parsed parsed;
+        final Routed routed;
 
-Retained(JournalLog.Parsed parsed, Routed routed) { this.parsed = parsed; this.routed = routed; }
+        Retained(JournalLog.Parsed parsed, Routed routed) {
+            this.parsed = parsed;
+            this.routed = routed;
+        }
 
-@Override protected RecordRef ref() { return routed.ref(); }
+        @Override
+        protected RecordRef ref() {
+            return routed.ref();
+        }
 
-@Override protected Message message() { return routed.message(); }
-}
+        @Override
+        protected Message message() {
+            return routed.message();
+        }
+    }
 
     private final EdgeRuntime runtime;
-private final JournalLog log;
+    private final JournalLog log;
     private final LocalRouter router;
     private final Outboxes outboxes;
     private final RetainedIndex<Retained> byKey = new RetainedIndex<>();
 
     /** To be called before the journal's thread runs anything. */
     RetainedMessages(EdgeRuntime runtime, FieldJournal journal, JournalLog log, LocalRouter router, Outboxes outboxes) {
-this.log = log;
+        this.log = log;
         this.runtime = runtime;
         this.router = router;
         this.outboxes = outboxes;
@@ -88,19 +97,32 @@ this.log = log;
         }
     }
 
-@Override public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
-SubscriptionTable table = router.subscriptions.table();
-Set<Subscription.Key> wanting = granted.stream().filter(each -> RetainedSender.wantsRetained(each, table.get(each.key()))).map(Subscription::key).collect(Collectors.toCollection(HashSet::new));
-// An acknowledged message may not be dispatched yet. A journal that cannot sync must not block the SUBSCRIBE.
-return log.whenDispatched().completeOnTimeout(null, 1, TimeUnit.SECONDS).thenApplyAsync(dispatched -> new RetainedSender(table, outboxes, runtime.loop(), served -> wanting.remove(served.key()) ? matching(served) : List.of()), runtime.loop());
-}
+    @Override
+    public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
+        SubscriptionTable table = router.subscriptions.table();
+        Set<Subscription.Key> wanting = granted.stream()
+                .filter(each -> RetainedSender.wantsRetained(each, table.get(each.key())))
+                .map(Subscription::key)
+                .collect(Collectors.toCollection(HashSet::new));
+        // An acknowledged message may not be dispatched yet. A journal that cannot sync must not block the SUBSCRIBE.
+        return log.whenDispatched()
+                .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                .thenApplyAsync(
+                        dispatched -> new RetainedSender(
+                                table,
+                                outboxes,
+                                runtime.loop(),
+                                served -> wanting.remove(served.key()) ? matching(served) : List.of()),
+                        runtime.loop());
+    }
 
-private List<Retained> matching(Subscription subscription) {
-long now = runtime.now();
-return byKey.matching(subscription.topicFilter(), Integer.MAX_VALUE).stream()
- .filter(each -> each.ref().expiresAt() > now && router.isIn(subscription.neighborhood(), each.parsed))
- .sorted(Comparator.comparingLong(each -> each.ref().offset())).toList();
-}
+    private List<Retained> matching(Subscription subscription) {
+        long now = runtime.now();
+        return byKey.matching(subscription.topicFilter(), Integer.MAX_VALUE).stream()
+                .filter(each -> each.ref().expiresAt() > now && router.isIn(subscription.neighborhood(), each.parsed))
+                .sorted(Comparator.comparingLong(each -> each.ref().offset()))
+                .toList();
+    }
 
     private void offer(Subscription subscription, Retained retained) {
         Routed routed = retained.routed;

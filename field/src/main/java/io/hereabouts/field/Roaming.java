@@ -73,8 +73,8 @@ final class Roaming implements SessionTransfer.Listener {
     private record Awaited(Header header, long deadline) {}
 
     private final JournalThread thread;
-private final JournalStore store;
-private final FieldJournal journal;
+    private final JournalStore store;
+    private final FieldJournal journal;
     private final EdgeRuntime runtime;
     private final GroupMember group;
     private final SessionTransfer sessions;
@@ -89,8 +89,17 @@ private final FieldJournal journal;
     private final AtomicBoolean hasNewPublications = new AtomicBoolean();
 
     /** @param dispatched the offset up to which the journal has been delivered from */
-    Roaming(EdgeRuntime runtime, JournalThread thread, JournalStore store, FieldJournal journal, GroupMember group, SessionTransfer sessions, LongSupplier dispatched) {
-        this.thread = thread;this.store = store;this.journal = journal;
+    Roaming(
+            EdgeRuntime runtime,
+            JournalThread thread,
+            JournalStore store,
+            FieldJournal journal,
+            GroupMember group,
+            SessionTransfer sessions,
+            LongSupplier dispatched) {
+        this.thread = thread;
+        this.store = store;
+        this.journal = journal;
         this.runtime = runtime;
         this.group = group;
         this.sessions = sessions;
@@ -212,8 +221,7 @@ private final FieldJournal journal;
 
     private void replay(String client, long from) {
         group.left(client);
-        List<JournalStore.Row> rows =
-                group.replicates ? List.of() : store.read(from, REPLAY_BYTES);
+        List<JournalStore.Row> rows = group.replicates ? List.of() : store.read(from, REPLAY_BYTES);
         rows.stream()
                 .filter(row -> JournalLog.parse(row, runtime.config().names())
                         .filter(each -> !each.relayed().getRetained()
@@ -270,8 +278,7 @@ private final FieldJournal journal;
     private void resume(String client) {
         Awaited session = awaited.get(client);
         if (session != null) {
-            EdgeLoop.watch(thread
-                    .submit(() -> lastCursor(client, session))
+            EdgeLoop.watch(thread.submit(() -> lastCursor(client, session))
                     .thenAcceptAsync(
                             found -> found.filter(cursor -> awaited.remove(client, session))
                                     .ifPresent(cursor -> sessions.release(client, cursor)),
@@ -308,8 +315,7 @@ private final FieldJournal journal;
                     .setEvents(stored.getEvents())
                     .build());
         } catch (IllegalArgumentException | UndecodableException e) {
-            return Optional.of(cursor(
-                    session.header, StoredOutbox.emptyAt(self, store.end())));
+            return Optional.of(cursor(session.header, StoredOutbox.emptyAt(self, store.end())));
         }
     }
 

@@ -31,11 +31,11 @@ final class Uplink implements UplinkConnection.Listener {
 
     private final FieldConfig config;
     private final EdgeRuntime runtime;
-private final JournalThread thread;
-private final JournalStore store;
-private final FieldJournal journal;
-private final StoredMembers members;
-private final Demands demands;
+    private final JournalThread thread;
+    private final JournalStore store;
+    private final FieldJournal journal;
+    private final StoredMembers members;
+    private final Demands demands;
     private final Gateways gateways;
     private final FieldMetrics metrics;
     final DeadLetterFile deadLetters;
@@ -62,9 +62,23 @@ private final Demands demands;
     private long outageSince;
     private String problem = "";
 
-    Uplink(FieldConfig config, EdgeRuntime runtime, JournalThread thread, JournalStore store, FieldJournal journal, StoredMembers members, Demands demands, Gateways gateways, FieldMetrics metrics) {
+    Uplink(
+            FieldConfig config,
+            EdgeRuntime runtime,
+            JournalThread thread,
+            JournalStore store,
+            FieldJournal journal,
+            StoredMembers members,
+            Demands demands,
+            Gateways gateways,
+            FieldMetrics metrics) {
         this.config = config;
-        this.runtime = runtime;this.thread = thread;this.store = store;this.journal = journal;this.members = members;this.demands = demands;
+        this.runtime = runtime;
+        this.thread = thread;
+        this.store = store;
+        this.journal = journal;
+        this.members = members;
+        this.demands = demands;
         this.gateways = gateways;
         this.metrics = metrics;
         this.deadLetters = new DeadLetterFile(config.directory());

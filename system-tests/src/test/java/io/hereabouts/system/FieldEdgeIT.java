@@ -175,41 +175,52 @@ class FieldEdgeIT {
                 .isBetween(before, after));
     }
 
-@Test void shouldSendLocalAndDownloadedRetainedMessagesBeforeLiveOnes() throws Exception {
-FieldEdge tram = stack.launch("tram", stack.uplink());
-awaitUplink(tram, true);
-MqttTestClient depot = stack.client(west, "depot");
-numbered("", 20).forEach(each -> retain(depot, "stop/" + each, each));
-retain(stack.client(tram.port(), "first"), "stop/next", "replaced");
-retain(stack.client(tram.port(), "second"), "stop/next", "local");
+    @Test
+    void shouldSendLocalAndDownloadedRetainedMessagesBeforeLiveOnes() throws Exception {
+        FieldEdge tram = stack.launch("tram", stack.uplink());
+        awaitUplink(tram, true);
+        MqttTestClient depot = stack.client(west, "depot");
+        numbered("", 20).forEach(each -> retain(depot, "stop/" + each, each));
+        retain(stack.client(tram.port(), "first"), "stop/next", "replaced");
+        retain(stack.client(tram.port(), "second"), "stop/next", "local");
 
-MqttTestClient display = stack.subscriber(tram.port(), "stop/#");
-display.publish("stop/next", MqttQos.AT_MOST_ONCE, "live");
+        MqttTestClient display = stack.subscriber(tram.port(), "stop/#");
+        display.publish("stop/next", MqttQos.AT_MOST_ONCE, "live");
 
-await().atMost(TIMEOUT).until(() -> display.payloads().contains("live"));
-assertThat(display.payloads()).hasSize(22).containsAll(numbered("", 20)).contains("local").endsWith("live");
-}
+        await().atMost(TIMEOUT).until(() -> display.payloads().contains("live"));
+        assertThat(display.payloads())
+                .hasSize(22)
+                .containsAll(numbered("", 20))
+                .contains("local")
+                .endsWith("live");
+    }
 
-private static void retain(MqttTestClient client, String topic, String payload) {
-client.blocking().publish(MqttPackets.message(topic, QOS_1, payload).extend().retain(true).build());
-}
+    private static void retain(MqttTestClient client, String topic, String payload) {
+        client.blocking()
+                .publish(MqttPackets.message(topic, QOS_1, payload)
+                        .extend()
+                        .retain(true)
+                        .build());
+    }
 
-@Test @Tag("slow") void shouldPassTheLargestPublishThroughJournalOverlayAndUplink() throws Exception {
-int one = Ports.free();
-int other = Ports.free();
-FieldEdge gateway = stack.launch("large-gateway", overlay(one, other, stack.uplink()));
-FieldEdge peer = stack.launch("large-peer", overlay(other, one));
-awaitUplink(gateway, true);
-String payload = "x".repeat(1_799_950);
-MqttTestClient office = stack.subscriber(west, "large/up");
+    @Test
+    @Tag("slow")
+    void shouldPassTheLargestPublishThroughJournalOverlayAndUplink() throws Exception {
+        int one = Ports.free();
+        int other = Ports.free();
+        FieldEdge gateway = stack.launch("large-gateway", overlay(one, other, stack.uplink()));
+        FieldEdge peer = stack.launch("large-peer", overlay(other, one));
+        awaitUplink(gateway, true);
+        String payload = "x".repeat(1_799_950);
+        MqttTestClient office = stack.subscriber(west, "large/up");
 
-retain(stack.client(peer.port(), "camera"), "large/up", payload);
-retain(office, "large/down", payload);
+        retain(stack.client(peer.port(), "camera"), "large/up", payload);
+        retain(office, "large/down", payload);
 
-for (MqttTestClient each : List.of(office, stack.subscriber(peer.port(), "large/down"))) {
-await().atMost(TIMEOUT).until(() -> each.payloads().equals(List.of(payload)));
-}
-}
+        for (MqttTestClient each : List.of(office, stack.subscriber(peer.port(), "large/down"))) {
+            await().atMost(TIMEOUT).until(() -> each.payloads().equals(List.of(payload)));
+        }
+    }
 
     @Test
     void shouldApplyDeviceRulesAndDateWhatArrivesLate() throws Exception {

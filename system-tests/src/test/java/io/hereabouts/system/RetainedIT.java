@@ -124,10 +124,10 @@ class RetainedIT {
                 new ArrayList<>(List.of("mosquitto_sub", "-V", "5", "-q", "1", "-W", "30", "-F", "%r %p"));
         command.addAll(List.of("-p", String.valueOf(edges.westPort()), "-t", filter, "-C", String.valueOf(count)));
         command.addAll(List.of("-D", "subscribe", "user-property", "neighborhood", IN_ZONE));
-return outputOf(command);
-}
+        return outputOf(command);
+    }
 
-private static List<String> outputOf(List<String> command) throws Exception {
+    private static List<String> outputOf(List<String> command) throws Exception {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
             return lines.lines().toList();
@@ -389,60 +389,92 @@ private static List<String> outputOf(List<String> command) throws Exception {
         }
     }
 
-private static Mqtt5Publish plain(String topic, int qos, String payload, boolean retain) {
-return MqttPackets.message(topic, MqttPackets.qos(qos), payload).extend().retain(retain).build();
-}
+    private static Mqtt5Publish plain(String topic, int qos, String payload, boolean retain) {
+        return MqttPackets.message(topic, MqttPackets.qos(qos), payload)
+                .extend()
+                .retain(retain)
+                .build();
+    }
 
-@Test void shouldSendTheRetainedMessageBeforeALiveOneThatFollowsTheSuback() {
-try (RetainedClient publisher = edges.west(); RetainedClient subscriber = edges.east()) {
-for (int round = 0; round < 6; round++) {
- String topic = "first/" + round;
- publisher.send(plain(topic, 1 + round % 2, "v", true)).join();
- subscriber.subscribe(topic, Options.of(2, null));
- subscriber.send(plain(topic, round % 3, "live", false)).join();
- subscriber.awaits("v R", "live").received().clear();
-}}}
+    @Test
+    void shouldSendTheRetainedMessageBeforeALiveOneThatFollowsTheSuback() {
+        try (RetainedClient publisher = edges.west();
+                RetainedClient subscriber = edges.east()) {
+            for (int round = 0; round < 6; round++) {
+                String topic = "first/" + round;
+                publisher.send(plain(topic, 1 + round % 2, "v", true)).join();
+                subscriber.subscribe(topic, Options.of(2, null));
+                subscriber.send(plain(topic, round % 3, "live", false)).join();
+                subscriber.awaits("v R", "live").received().clear();
+            }
+        }
+    }
 
-@Test void shouldSendAllRetainedMessagesBeforeLiveTraffic() throws Exception {
-try (RetainedClient publisher = edges.east(); RetainedClient other = edges.west()) {
- other.subscribe("all/#", Options.of(0, null));
- IntStream.range(0, 1_200).mapToObj(i -> publisher.send(plain("all/" + i, 1, "v", true))).toList().forEach(CompletableFuture::join);
- AtomicBoolean stopped = new AtomicBoolean();
- var traffic = Background.run(() -> {
-   while (!stopped.get()) {
-     publisher.send(plain("all/0", 0, "live", false)).join();
-     publisher.send(plain("all/1", 1, "changing", true)).join();
-   }
- });
- try {
-  for (int qos = 0; qos <= 1; qos++) {
-   String command = "mosquitto_sub --retained-only -t all/# -W 30 -F %t -q " + qos + " -p " + edges.westPort();
-   assertThat(outputOf(List.of(command.split(" ")))).hasSize(1_200).doesNotHaveDuplicates();
-  }
- } finally { stopped.set(true); traffic.join(); }
-}}
+    @Test
+    void shouldSendAllRetainedMessagesBeforeLiveTraffic() throws Exception {
+        try (RetainedClient publisher = edges.east();
+                RetainedClient other = edges.west()) {
+            other.subscribe("all/#", Options.of(0, null));
+            IntStream.range(0, 1_200)
+                    .mapToObj(i -> publisher.send(plain("all/" + i, 1, "v", true)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            AtomicBoolean stopped = new AtomicBoolean();
+            var traffic = Background.run(() -> {
+                while (!stopped.get()) {
+                    publisher.send(plain("all/0", 0, "live", false)).join();
+                    publisher.send(plain("all/1", 1, "changing", true)).join();
+                }
+            });
+            try {
+                for (int qos = 0; qos <= 1; qos++) {
+                    String command =
+                            "mosquitto_sub --retained-only -t all/# -W 30 -F %t -q " + qos + " -p " + edges.westPort();
+                    assertThat(outputOf(List.of(command.split(" "))))
+                            .hasSize(1_200)
+                            .doesNotHaveDuplicates();
+                }
+            } finally {
+                stopped.set(true);
+                traffic.join();
+            }
+        }
+    }
 
-@Test void shouldRetainTheLaterValueOrClearOfAnotherPublisher() {
-for (int round = 0; round < 6; round++) {
-try (RetainedClient publisher = round % 2 == 0 ? edges.east() : edges.west(); RetainedClient subscriber = edges.east()) {
- boolean clears = round % 3 == 2;
- publisher.send(plain("later", 1, clears ? "" : "v" + round, true)).join();
- subscriber.subscribe("later", Options.of(1, null));
- publisher.send(plain("later", 1, "live", false)).join();
- await().atMost(LONG).until(() -> subscriber.got().contains("live"));
- assertThat(subscriber.got()).filteredOn(got -> got.endsWith(" R")).isEqualTo(clears ? List.of() : List.of("v" + round + " R"));
-}}}
+    @Test
+    void shouldRetainTheLaterValueOrClearOfAnotherPublisher() {
+        for (int round = 0; round < 6; round++) {
+            try (RetainedClient publisher = round % 2 == 0 ? edges.east() : edges.west();
+                    RetainedClient subscriber = edges.east()) {
+                boolean clears = round % 3 == 2;
+                publisher
+                        .send(plain("later", 1, clears ? "" : "v" + round, true))
+                        .join();
+                subscriber.subscribe("later", Options.of(1, null));
+                publisher.send(plain("later", 1, "live", false)).join();
+                await().atMost(LONG).until(() -> subscriber.got().contains("live"));
+                assertThat(subscriber.got())
+                        .filteredOn(got -> got.endsWith(" R"))
+                        .isEqualTo(clears ? List.of() : List.of("v" + round + " R"));
+            }
+        }
+    }
 
-@Test void shouldRetainTheSameOnBothEdgesWhenTwoPublishersRetainAtOnce() {
-try (RetainedClient east = edges.east(); RetainedClient west = edges.west()) {
- List<CompletableFuture<?>> acknowledged = new ArrayList<>();
- for (int i = 0; i < 60; i++) {
-  acknowledged.add(east.send(plain("chat/" + i % 20, 1, "east " + i, true)));
-  acknowledged.add(west.send(plain("chat/" + i % 20, 1, "west " + i, true)));
- }
- acknowledged.forEach(CompletableFuture::join);
- east.subscribe("chat/#", Options.of(1, null));
- west.subscribe("chat/#", Options.of(1, null));
- await().atMost(LONG).untilAsserted(() -> assertThat(east.got()).hasSize(20).containsExactlyInAnyOrderElementsOf(west.got()));
-}}
+    @Test
+    void shouldRetainTheSameOnBothEdgesWhenTwoPublishersRetainAtOnce() {
+        try (RetainedClient east = edges.east();
+                RetainedClient west = edges.west()) {
+            List<CompletableFuture<?>> acknowledged = new ArrayList<>();
+            for (int i = 0; i < 60; i++) {
+                acknowledged.add(east.send(plain("chat/" + i % 20, 1, "east " + i, true)));
+                acknowledged.add(west.send(plain("chat/" + i % 20, 1, "west " + i, true)));
+            }
+            acknowledged.forEach(CompletableFuture::join);
+            east.subscribe("chat/#", Options.of(1, null));
+            west.subscribe("chat/#", Options.of(1, null));
+            await().atMost(LONG)
+                    .untilAsserted(
+                            () -> assertThat(east.got()).hasSize(20).containsExactlyInAnyOrderElementsOf(west.got()));
+        }
+    }
 }

@@ -262,7 +262,8 @@ final class CatchUp {
         Predicate<String> isNew = client -> accepted.computeIfAbsent(
                 client, first -> outboxOf(client).progress.accept(routed));
         List<Detected> events = outboxes.fanOut.detect(handles, routed, reads.and(isNew));
-        for (Recipient recipient : outboxes.fanOut.expand(handles, routed.message(), each -> reads.test(each.client()), events)) {
+        for (Recipient recipient :
+                outboxes.fanOut.expand(handles, routed.message(), each -> reads.test(each.client()), events)) {
             Outbox outbox = outboxOf(recipient.client());
             if (recipient.group() != null
                     || (recipient.qos() == 0 && !outbox.detectsEvents())

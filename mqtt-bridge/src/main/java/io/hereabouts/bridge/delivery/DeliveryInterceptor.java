@@ -20,5 +20,7 @@ public interface DeliveryInterceptor {
     List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now);
 
     /** Returns a test for the subscriptions that may receive the delivery, or null if all may. */
-    default @Nullable Predicate<Subscription> restrict(Routed routed, long now) { return null; }
+    default @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
+        return null;
+    }
 }

@@ -68,7 +68,8 @@ public final class FanOut {
     }
 
     /** The same for some subscriptions only, and with events. */
-    List<Recipient> expand(List<Long> handles, Message message, Predicate<Subscription> included, List<Detected> detected) {
+    List<Recipient> expand(
+            List<Long> handles, Message message, Predicate<Subscription> included, List<Detected> detected) {
         Publication publication = message.publication();
         List<Subscription> unshared = new ArrayList<>();
         List<Recipient> recipients = new ArrayList<>();

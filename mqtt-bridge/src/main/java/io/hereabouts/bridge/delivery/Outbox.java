@@ -274,7 +274,8 @@ public final class Outbox {
 
     /** Whether a copy of QoS 1 or 2 waits before all placeholders. */
     private boolean hasNextWaiting() {
-        return waiting.size() > 0 && (placeholders.isEmpty() || waiting.headIndex < placeholders.element().waitingIndex);
+        return waiting.size() > 0
+                && (placeholders.isEmpty() || waiting.headIndex < placeholders.element().waitingIndex);
     }
 
     /** Whether a copy of QoS 0 waits before all placeholders. */

@@ -53,7 +53,8 @@ public final class Placeholder {
      */
     public boolean reserve(int messages, int qos) {
         long bytes = OVERHEAD_BYTES + MESSAGE_BYTES * messages;
-        boolean isFirstAndShort = outbox.placeholders.size() == 1 && chargedBytes == 0 && messages <= CopyQueue.PAGE_SIZE;
+        boolean isFirstAndShort =
+                outbox.placeholders.size() == 1 && chargedBytes == 0 && messages <= CopyQueue.PAGE_SIZE;
         if (!isFirstAndShort && bytes > all.payloads.available(outbox.user)) {
             for (int i = 0; i < messages; i++) {
                 all.dropped(outbox.client, qos, DropReason.CLIENT_QUEUE_FULL);

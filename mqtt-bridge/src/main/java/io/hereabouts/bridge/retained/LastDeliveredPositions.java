@@ -64,11 +64,12 @@ final class LastDeliveredPositions {
         evictEldest();
     }
 
-/** The position of the key's last live message, if it came for the neighborhood and after arrival {@code since}. */
-@Nullable SourcePosition lastPosition(RetainedKey key, long handle, long since) {
-Live live = all.get(key);
-return live != null && live.arrival() > since && live.handles().contains(handle) ? live.position() : null;
-}
+    /** The position of the key's last live message, if it came for the neighborhood and after arrival {@code since}. */
+    @Nullable
+    SourcePosition lastPosition(RetainedKey key, long handle, long since) {
+        Live live = all.get(key);
+        return live != null && live.arrival() > since && live.handles().contains(handle) ? live.position() : null;
+    }
 
     /**
      * Forgets the deliveries about an entity that has left a neighborhood, so that its retained messages are sent if

@@ -32,7 +32,7 @@ final class Retained extends RetainedMessage {
 
     private Retained(
             RetainedKey key,
-RetainedVersion version,
+            RetainedVersion version,
             byte[] framed,
             RecordRef ref,
             Message message,
@@ -66,7 +66,8 @@ RetainedVersion version,
         return user;
     }
 
-@Override protected RecordRef ref() {
+    @Override
+    protected RecordRef ref() {
         return ref;
     }
 
@@ -84,13 +85,14 @@ RetainedVersion version,
         return location;
     }
 
-@Override
+    @Override
     int geofenceCharacters() {
         return geofenceCharacters;
     }
 
     /** False if the geofence cannot cover the publication. Makes no expensive test, because no client is charged. */
-@Override boolean mayBeIn(@Nullable Geofence geofence) {
+    @Override
+    boolean mayBeIn(@Nullable Geofence geofence) {
         Location at = location;
         if (at != null && geofence instanceof Area area) {
             return area.isCheap()
@@ -109,7 +111,9 @@ RetainedVersion version,
         return version.position();
     }
 
-RetainedVersion version() { return version; }
+    RetainedVersion version() {
+        return version;
+    }
 
     /** Milliseconds since 1970, or {@link Long#MAX_VALUE}. */
     public long expiresAt() {

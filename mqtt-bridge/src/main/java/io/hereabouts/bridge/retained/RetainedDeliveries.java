@@ -60,7 +60,9 @@ final class RetainedDeliveries {
     private record Start(@Nullable RetainedRequest request, long liveCount, Skipped skipped) {
         static final Start RESTORED = new Start(null, 0, Skipped.NONE);
 
-        long searchNumber() { return request == null ? 0 : request.searchNumber; }
+        long searchNumber() {
+            return request == null ? 0 : request.searchNumber;
+        }
     }
 
     private final SubscriptionTable subscriptions;
@@ -78,7 +80,13 @@ final class RetainedDeliveries {
     private long liveCount;
 
     /** @param reader completes a lookup, on any thread */
-    RetainedDeliveries(SubscriptionTable subscriptions, RetainedTable table, Outboxes outboxes, Executor loop, InstantSource clock, Consumer<RetainedLookup> reader) {
+    RetainedDeliveries(
+            SubscriptionTable subscriptions,
+            RetainedTable table,
+            Outboxes outboxes,
+            Executor loop,
+            InstantSource clock,
+            Consumer<RetainedLookup> reader) {
         this.subscriptions = subscriptions;
         this.table = table;
         this.outboxes = outboxes;
@@ -99,8 +107,8 @@ final class RetainedDeliveries {
                 requests.put(subscription.key(), new RetainedRequest(subscription, replaced != null));
             }
         }
-        Function<RetainedLookup.Snapshot, RetainedSource.Matches> sender = snapshot ->
-                new RetainedSender(subscriptions, outboxes, loop, served -> start(requests.remove(served.key()), snapshot));
+        Function<RetainedLookup.Snapshot, RetainedSource.Matches> sender = snapshot -> new RetainedSender(
+                subscriptions, outboxes, loop, served -> start(requests.remove(served.key()), snapshot));
         if (requests.isEmpty()) {
             return CompletableFuture.completedFuture(sender.apply(RetainedLookup.Snapshot.EMPTY));
         }
@@ -126,8 +134,11 @@ final class RetainedDeliveries {
     }
 
     /** See {@link DeliveryInterceptor#restrict}. */
-    @Nullable Predicate<Subscription> restrict(SourcePosition position, long now) {
-        return lastSkipped.contains(position, now) ? subscription -> !startOf(subscription).skipped.contains(position, now) : null;
+    @Nullable
+    Predicate<Subscription> restrict(SourcePosition position, long now) {
+        return lastSkipped.contains(position, now)
+                ? subscription -> !startOf(subscription).skipped.contains(position, now)
+                : null;
     }
 
     /** Records a live delivery to the neighborhoods with these handles. */
@@ -151,10 +162,12 @@ final class RetainedDeliveries {
         entities.forEach(entity -> live.left(neighborhood.handle(), entity));
     }
 
-/** Forgets ended subscriptions if there are many. */
-void sweep() {
-if (starts.size() > 2 * subscriptions.size() + SLACK) { starts.keySet().removeIf(key -> subscriptions.get(key) == null); }
-}
+    /** Forgets ended subscriptions if there are many. */
+    void sweep() {
+        if (starts.size() > 2 * subscriptions.size() + SLACK) {
+            starts.keySet().removeIf(key -> subscriptions.get(key) == null);
+        }
+    }
 
     /** Delivers the publications to the subscriptions that are missing them. */
     public void deliver(List<RetainedCandidate> all, long now) {
@@ -167,13 +180,16 @@ if (starts.size() > 2 * subscriptions.size() + SLACK) { starts.keySet().removeIf
         RetainedKey key = retained.key();
         Set<Subscription> to = new LinkedHashSet<>();
         for (RetainedRequest request : candidate.requests()) {
-Subscription requested = request.subscription;
+            Subscription requested = request.subscription;
             Subscription current = subscriptions.get(requested.key());
-            if (current != null && request.equals(startOf(current).request) && current.constraint().demandsSame(requested.constraint())) {
+            if (current != null
+                    && request.equals(startOf(current).request)
+                    && current.constraint().demandsSame(requested.constraint())) {
                 to.add(current);
             }
         }
-        candidate.neighborhoods()
+        candidate
+                .neighborhoods()
                 .forEach((neighborhood, asOf) -> subscriptions.forEachCandidate(
                         neighborhood.handle(), key.topic(), retained.location(), subscription -> {
                             if (subscription.neighborhood().equals(neighborhood)
@@ -182,12 +198,13 @@ Subscription requested = request.subscription;
                                 to.add(subscription);
                             }
                         }));
-to.removeIf(subscription -> {
-Start start = startOf(subscription);
-SourcePosition last = live.lastPosition(key, subscription.neighborhood().handle(), start.liveCount);
-// A message from another partition may be newer, so it also supersedes the candidate.
-return last != null && !last.isBefore(retained.position()) && !start.skipped.contains(last, now);
-});
+        to.removeIf(subscription -> {
+            Start start = startOf(subscription);
+            SourcePosition last =
+                    live.lastPosition(key, subscription.neighborhood().handle(), start.liveCount);
+            // A message from another partition may be newer, so it also supersedes the candidate.
+            return last != null && !last.isBefore(retained.position()) && !start.skipped.contains(last, now);
+        });
         to.removeIf(subscription -> !retained.mayBeIn(subscriptions.areaOf(subscription)));
         if (to.isEmpty()) {
             return;
@@ -200,5 +217,7 @@ return last != null && !last.isBefore(retained.position()) && !start.skipped.con
         }
     }
 
-private Start startOf(Subscription subscription) { return starts.getOrDefault(subscription.key(), Start.RESTORED); }
+    private Start startOf(Subscription subscription) {
+        return starts.getOrDefault(subscription.key(), Start.RESTORED);
+    }
 }

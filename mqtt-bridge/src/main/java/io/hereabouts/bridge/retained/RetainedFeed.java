@@ -39,7 +39,9 @@ final class RetainedFeed {
     /** Bounds the work of the edge loop for a SUBSCRIBE with many overlapping topic filters. */
     private static final int MAX_SNAPSHOT_MESSAGES = 1_000_000;
 
-private static final Comparator<Retained> BY_POSITION = Comparator.comparing(Retained::position, Comparator.comparingInt(SourcePosition::generation).thenComparingLong(SourcePosition::offset));
+    private static final Comparator<Retained> BY_POSITION = Comparator.comparing(
+            Retained::position,
+            Comparator.comparingInt(SourcePosition::generation).thenComparingLong(SourcePosition::offset));
 
     private record Recent(RetainedRequest request, long until) {}
 
@@ -63,10 +65,10 @@ private static final Comparator<Retained> BY_POSITION = Comparator.comparing(Ret
     private final RetainedTable table;
     private final Membership members;
     private final long graceMillis;
-private final Watermarks published = new Watermarks();
-private final Deque<Recent> recent = new ArrayDeque<>();
-private final TopicTree<Deque<RetainedRequest>> recentByFilter = new TopicTree<>();
-private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>();
+    private final Watermarks published = new Watermarks();
+    private final Deque<Recent> recent = new ArrayDeque<>();
+    private final TopicTree<Deque<RetainedRequest>> recentByFilter = new TopicTree<>();
+    private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>();
     private final List<Arrival> arrivals = new ArrayList<>();
     private final Map<RetainedKey, Deque<Candidate>> waiting = new LinkedHashMap<>();
     private long searches;
@@ -79,7 +81,9 @@ private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>()
     }
 
     /** The neighborhoods of the subscriptions in their grace period; a view. */
-    Set<NeighborhoodId> neighborhoods() { return recentNeighborhoods.keySet(); }
+    Set<NeighborhoodId> neighborhoods() {
+        return recentNeighborhoods.keySet();
+    }
 
     /**
      * Completes a lookup with its matches. The table and the members must contain all that Kafka had when the lookup
@@ -96,7 +100,8 @@ private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>()
             List<Retained> first = new ArrayList<>();
             for (Retained retained : matching(request.subscription, now)) {
                 // A replacement skips no live messages, so an older one could still follow a recent retained message.
-                boolean mustWait = request.replaces && retained.ref().appendedAt() > now - graceMillis && !routed.test(retained);
+                boolean mustWait =
+                        request.replaces && retained.ref().appendedAt() > now - graceMillis && !routed.test(retained);
                 if (mustWait || total >= MAX_SNAPSHOT_MESSAGES) {
                     candidate(retained).requests.add(request);
                 } else {
@@ -107,13 +112,16 @@ private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>()
             matches.put(request, first);
         }
         if (!lookup.result().complete(new RetainedLookup.Snapshot(matches, published.copy()))) {
-            matches.forEach((request, late) -> late.forEach(retained -> candidate(retained).requests.add(request)));
+            matches.forEach((request, late) ->
+                    late.forEach(retained -> candidate(retained).requests.add(request)));
         }
     }
 
     private void beginGracePeriod(RetainedRequest request, long now) {
         recent.add(new Recent(request, now + graceMillis));
-        recentByFilter.computeIfAbsent(request.subscription.topicFilter(), () -> new ArrayDeque<>(1)).add(request);
+        recentByFilter
+                .computeIfAbsent(request.subscription.topicFilter(), () -> new ArrayDeque<>(1))
+                .add(request);
         recentNeighborhoods.merge(request.subscription.neighborhood(), 1, Integer::sum);
     }
 
@@ -167,11 +175,13 @@ private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>()
         }
     }
 
-/** Ends the grace periods that are over. */
-public void tick(long now) {
-while (!recent.isEmpty() && recent.element().until() <= now) { endOldestGracePeriod(); }
-arrivals.removeIf(each -> each.until() <= now);
-}
+    /** Ends the grace periods that are over. */
+    public void tick(long now) {
+        while (!recent.isEmpty() && recent.element().until() <= now) {
+            endOldestGracePeriod();
+        }
+        arrivals.removeIf(each -> each.until() <= now);
+    }
 
     public boolean isWaiting() {
         return !waiting.isEmpty();
@@ -231,16 +241,21 @@ arrivals.removeIf(each -> each.until() <= now);
                 && retained.mayBeIn(subscription.constraint().geofence());
     }
 
-/** Searches by topic filter, or by the neighborhood's members if these are fewer. Sorts in publishing order. */
-private List<Retained> matching(Subscription subscription, long now) {
-NeighborhoodId neighborhood = subscription.neighborhood();
-int limit = neighborhood.hasMembers() ? members.count(neighborhood) : Integer.MAX_VALUE;
-Collection<Retained> found = table.matching(subscription.topicFilter(), limit);
-if (found.size() == limit) {
-  // During a partition expansion, each generation lists the entity.
-  found = new HashSet<>();
-  for (String entity : members.of(neighborhood)) { found.addAll(table.ofEntity(entity)); }
-}
-return found.stream().filter(retained -> retained.expiresAt() > now && isFor(subscription, retained)).sorted(BY_POSITION).toList();
-}
+    /** Searches by topic filter, or by the neighborhood's members if these are fewer. Sorts in publishing order. */
+    private List<Retained> matching(Subscription subscription, long now) {
+        NeighborhoodId neighborhood = subscription.neighborhood();
+        int limit = neighborhood.hasMembers() ? members.count(neighborhood) : Integer.MAX_VALUE;
+        Collection<Retained> found = table.matching(subscription.topicFilter(), limit);
+        if (found.size() == limit) {
+            // During a partition expansion, each generation lists the entity.
+            found = new HashSet<>();
+            for (String entity : members.of(neighborhood)) {
+                found.addAll(table.ofEntity(entity));
+            }
+        }
+        return found.stream()
+                .filter(retained -> retained.expiresAt() > now && isFor(subscription, retained))
+                .sorted(BY_POSITION)
+                .toList();
+    }
 }

@@ -29,11 +29,17 @@ public final class RetainedIndex<V> {
     private final NavigableMap<RetainedKey, V> sorted =
             new TreeMap<>(Comparator.comparing(RetainedKey::topic).thenComparing(RetainedKey::entity));
 
-    public void put(RetainedKey key, V value) { sorted.put(key, value); }
+    public void put(RetainedKey key, V value) {
+        sorted.put(key, value);
+    }
 
-    public void remove(RetainedKey key) { sorted.remove(key); }
+    public void remove(RetainedKey key) {
+        sorted.remove(key);
+    }
 
-    public int size() { return sorted.size(); }
+    public int size() {
+        return sorted.size();
+    }
 
     /** Returns a new list of at most {@code limit} values whose topic names match the filter. */
     public List<V> matching(TopicFilter filter, int limit) {

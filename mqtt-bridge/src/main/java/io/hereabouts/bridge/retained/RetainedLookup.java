@@ -25,6 +25,8 @@ record RetainedLookup(List<RetainedRequest> requests, CompletableFuture<Snapshot
 
     /** The neighborhoods whose members the search needs. */
     Stream<NeighborhoodId> neighborhoods() {
-        return requests.stream().map(request -> request.subscription.neighborhood()).filter(NeighborhoodId::hasMembers);
+        return requests.stream()
+                .map(request -> request.subscription.neighborhood())
+                .filter(NeighborhoodId::hasMembers);
     }
 }

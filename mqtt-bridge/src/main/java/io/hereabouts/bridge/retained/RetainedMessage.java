@@ -23,10 +23,16 @@ public abstract class RetainedMessage {
     protected abstract Message message();
 
     /** A cheap test before decoding: false if the geofence cannot cover the message's location. */
-    boolean mayBeIn(@Nullable Geofence geofence) { return true; }
+    boolean mayBeIn(@Nullable Geofence geofence) {
+        return true;
+    }
 
     /** The length of the geofence that {@link #message} has to parse. */
-    int geofenceCharacters() { return 0; }
+    int geofenceCharacters() {
+        return 0;
+    }
 
-    final Reference<RetainedMessage> softReference() { return reference; }
+    final Reference<RetainedMessage> softReference() {
+        return reference;
+    }
 }

@@ -41,9 +41,10 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         this.generations = generations;
         this.writer = new RetainedWriter(publications, runtime.config().topics().retained(), table, runtime.clock());
         this.reader = RetainedReader.load(runtime, table, writer, generations);
-        this.deliveries = new RetainedDeliveries(subscriptions.table(), table, outboxes, runtime.loop(), runtime.clock(), reader::submit);
+        this.deliveries = new RetainedDeliveries(
+                subscriptions.table(), table, outboxes, runtime.loop(), runtime.clock(), reader::submit);
         runtime.every(EdgeRuntime.SWEEP, deliveries::sweep);
-runtime.every(EdgeRuntime.SWEEP, () -> reader.follow(subscriptions.neighborhoods()));
+        runtime.every(EdgeRuntime.SWEEP, () -> reader.follow(subscriptions.neighborhoods()));
         runtime.gauge("hereabouts.edge.retained", table::size);
         runtime.gauge("hereabouts.edge.retained.bytes", table::bytes);
     }
@@ -62,9 +63,15 @@ runtime.every(EdgeRuntime.SWEEP, () -> reader.follow(subscriptions.neighborhoods
         reader.start(new RoutingWatermark(runtime, dispatched, generations.get()), deliveries);
     }
 
-@Override public CompletableFuture<Matches> lookUp(List<Subscription> granted) { return deliveries.lookUp(granted); }
+    @Override
+    public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
+        return deliveries.lookUp(granted);
+    }
 
-@Override public @Nullable Predicate<Subscription> restrict(Routed routed, long now) { return deliveries.restrict(routed.position(), now); }
+    @Override
+    public @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
+        return deliveries.restrict(routed.position(), now);
+    }
 
     @Override
     public List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now) {

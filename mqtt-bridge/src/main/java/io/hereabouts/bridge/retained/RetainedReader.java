@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetainedReader {
 
-
     /** How long a SUBSCRIBE waits for its lookup. After that, its retained messages may follow live ones. */
     private static final long LOOKUP_MILLIS = 3_000;
 
@@ -57,11 +56,11 @@ final class RetainedReader {
     /** The most candidates in one task of the edge loop, so that other clients are served in between. */
     private static final int BATCH = 200;
 
-/** Lookups that wait until these end offsets have been read. */
-private record Barrier(List<RetainedLookup> lookups, Map<TopicPartition, Long> ends) {}
+    /** Lookups that wait until these end offsets have been read. */
+    private record Barrier(List<RetainedLookup> lookups, Map<TopicPartition, Long> ends) {}
 
-/** A lookup that needs members. While nothing is retained, no members are read, and it waits out its grace period. */
-private record NeedsMembers(RetainedLookup lookup, long until) {}
+    /** A lookup that needs members. While nothing is retained, no members are read, and it waits out its grace period. */
+    private record NeedsMembers(RetainedLookup lookup, long until) {}
 
     private final EdgeRuntime runtime;
     private final TopicReader reader;
@@ -71,14 +70,14 @@ private record NeedsMembers(RetainedLookup lookup, long until) {}
     private final MembershipCache members;
     private final RetainedLog log;
     private final RetainedFeed feed;
-private final long graceMillis;
-private final List<TopicPartition> partitions;
-private final Queue<RetainedLookup> submitted = new ConcurrentLinkedQueue<>();
-private final Deque<NeedsMembers> needMembers = new ArrayDeque<>();
-private @Nullable Barrier retainedBarrier;
-private @Nullable Barrier membersBarrier;
+    private final long graceMillis;
+    private final List<TopicPartition> partitions;
+    private final Queue<RetainedLookup> submitted = new ConcurrentLinkedQueue<>();
+    private final Deque<NeedsMembers> needMembers = new ArrayDeque<>();
+    private @Nullable Barrier retainedBarrier;
+    private @Nullable Barrier membersBarrier;
     private long sweepAt;
-private long candidatesAt;
+    private long candidatesAt;
     private volatile Set<NeighborhoodId> followed = Set.of();
     private final AtomicBoolean idle = new AtomicBoolean();
 
@@ -95,9 +94,10 @@ private long candidatesAt;
         this.generations = generations;
         this.members = new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ true);
         this.log = new RetainedLog(table, () -> runtime.metrics().ignored("undecodable"));
-this.graceMillis = runtime.config().timing().publishTimeout().plus(GRACE).toMillis();
-this.feed = new RetainedFeed(table, members, graceMillis);
-this.partitions = reader.partitionsOf(runtime.config().topics().retained());
+        this.graceMillis =
+                runtime.config().timing().publishTimeout().plus(GRACE).toMillis();
+        this.feed = new RetainedFeed(table, members, graceMillis);
+        this.partitions = reader.partitionsOf(runtime.config().topics().retained());
     }
 
     /** Reads the Kafka topic of retained publications to its end. */
@@ -116,117 +116,135 @@ this.partitions = reader.partitionsOf(runtime.config().topics().retained());
         runtime.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries)));
     }
 
-/** Begins a lookup. Thread-safe. */
-void submit(RetainedLookup lookup) {
-    var unused = lookup.result().completeOnTimeout(RetainedLookup.Snapshot.EMPTY, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
-    submitted.add(lookup);
-    if (idle.getAndSet(false)) { reader.consumer().wakeup(); }
-}
-
-/** Sets the neighborhoods whose subscriptions receive the retained messages of entering entities. Thread-safe. */
-void follow(Set<NeighborhoodId> neighborhoods) { followed = Set.copyOf(neighborhoods); }
-
-/** A wake-up can abort any call of the consumer, so each step leaves a state from which the next poll can go on. */
-private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries) throws InterruptedException {
-    Predicate<Retained> routed = retained -> watermark.isReached(retained.position(), retained.key().entity());
-    passRetainedBarrier(routed);
-    passMembersBarrier(routed);
-    long now = runtime.now();
-    feed.tick(now);
-    if (now >= sweepAt) {
-        sweepAt = now + SWEEP_MILLIS;
-        table.expire(now);
+    /** Begins a lookup. Thread-safe. */
+    void submit(RetainedLookup lookup) {
+        var unused =
+                lookup.result().completeOnTimeout(RetainedLookup.Snapshot.EMPTY, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
+        submitted.add(lookup);
+        if (idle.getAndSet(false)) {
+            reader.consumer().wakeup();
+        }
     }
-    if (feed.isWaiting() && now >= candidatesAt) {
-        candidatesAt = now + WAITING.toMillis() / 2;
-        watermark.refresh(generations.get());
-        deliver(feed.due(routed, now), deliveries);
-    }
-    nextRecords().forEach(record -> apply(record, deliveries));
-    log.rewrite(writer);
-}
 
-private List<ConsumerRecord<byte[], byte[]>> nextRecords() {
-    // The flag is set before the queue is tested, so a lookup is either seen here or wakes the consumer.
-    idle.set(retainedBarrier == null);
-    try {
-        if (retainedBarrier == null && !submitted.isEmpty()) {
+    /** Sets the neighborhoods whose subscriptions receive the retained messages of entering entities. Thread-safe. */
+    void follow(Set<NeighborhoodId> neighborhoods) {
+        followed = Set.copyOf(neighborhoods);
+    }
+
+    /** A wake-up can abort any call of the consumer, so each step leaves a state from which the next poll can go on. */
+    private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries) throws InterruptedException {
+        Predicate<Retained> routed = retained ->
+                watermark.isReached(retained.position(), retained.key().entity());
+        passRetainedBarrier(routed);
+        passMembersBarrier(routed);
+        long now = runtime.now();
+        feed.tick(now);
+        if (now >= sweepAt) {
+            sweepAt = now + SWEEP_MILLIS;
+            table.expire(now);
+        }
+        if (feed.isWaiting() && now >= candidatesAt) {
+            candidatesAt = now + WAITING.toMillis() / 2;
+            watermark.refresh(generations.get());
+            deliver(feed.due(routed, now), deliveries);
+        }
+        nextRecords().forEach(record -> apply(record, deliveries));
+        log.rewrite(writer);
+    }
+
+    private List<ConsumerRecord<byte[], byte[]>> nextRecords() {
+        // The flag is set before the queue is tested, so a lookup is either seen here or wakes the consumer.
+        idle.set(retainedBarrier == null);
+        try {
+            if (retainedBarrier == null && !submitted.isEmpty()) {
+                idle.set(false);
+                return reader.poll(Duration.ZERO);
+            }
+            boolean isWaiting = retainedBarrier != null
+                    || membersBarrier != null
+                    || (!needMembers.isEmpty() && !table.isEmpty())
+                    || feed.isWaiting();
+            return reader.poll(isWaiting ? WAITING : IDLE);
+        } finally {
             idle.set(false);
-            return reader.poll(Duration.ZERO);
         }
-        boolean isWaiting = retainedBarrier != null || membersBarrier != null || (!needMembers.isEmpty() && !table.isEmpty()) || feed.isWaiting();
-        return reader.poll(isWaiting ? WAITING : IDLE);
-    } finally {
-        idle.set(false);
     }
-}
 
-private void passRetainedBarrier(Predicate<Retained> routed) throws InterruptedException {
-    if (retainedBarrier == null && !submitted.isEmpty()) {
-        retainedBarrier = barrier(List.copyOf(submitted), partitions);
-    }
-    if (retainedBarrier == null || !reader.hasReached(retainedBarrier.ends())) { return; }
-    for (RetainedLookup lookup : retainedBarrier.lookups()) {
-        submitted.remove();
-        if (lookup.neighborhoods().findAny().isEmpty()) {
-            feed.search(lookup, routed, runtime.now());
-            continue;
+    private void passRetainedBarrier(Predicate<Retained> routed) throws InterruptedException {
+        if (retainedBarrier == null && !submitted.isEmpty()) {
+            retainedBarrier = barrier(List.copyOf(submitted), partitions);
         }
-        needMembers.add(new NeedsMembers(lookup, runtime.now() + graceMillis));
-        // Reading members takes long, so the SUBSCRIBE waits for them only if a topic name matches.
-        if (lookup.requests().stream().allMatch(request -> table.matching(request.subscription.topicFilter(), 1).isEmpty())) {
-            lookup.result().complete(RetainedLookup.Snapshot.EMPTY);
+        if (retainedBarrier == null || !reader.hasReached(retainedBarrier.ends())) {
+            return;
         }
+        for (RetainedLookup lookup : retainedBarrier.lookups()) {
+            submitted.remove();
+            if (lookup.neighborhoods().findAny().isEmpty()) {
+                feed.search(lookup, routed, runtime.now());
+                continue;
+            }
+            needMembers.add(new NeedsMembers(lookup, runtime.now() + graceMillis));
+            // Reading members takes long, so the SUBSCRIBE waits for them only if a topic name matches.
+            if (lookup.requests().stream().allMatch(request -> table.matching(request.subscription.topicFilter(), 1)
+                    .isEmpty())) {
+                lookup.result().complete(RetainedLookup.Snapshot.EMPTY);
+            }
+        }
+        retainedBarrier = null;
     }
-    retainedBarrier = null;
-}
 
-private void passMembersBarrier(Predicate<Retained> routed) throws InterruptedException {
-    // A new neighborhood rewinds the consumer, so none is added while lookups wait for the end of filters.
-    members.follow(membersBarrier == null ? neededNeighborhoods() : members.neighborhoods());
-    if (membersBarrier == null && table.isEmpty()) {
-        while (!needMembers.isEmpty() && needMembers.element().until() <= runtime.now()) {
-            needMembers.remove().lookup().requests().forEach(request -> request.searchNumber = 0);
+    private void passMembersBarrier(Predicate<Retained> routed) throws InterruptedException {
+        // A new neighborhood rewinds the consumer, so none is added while lookups wait for the end of filters.
+        members.follow(membersBarrier == null ? neededNeighborhoods() : members.neighborhoods());
+        if (membersBarrier == null && table.isEmpty()) {
+            while (!needMembers.isEmpty() && needMembers.element().until() <= runtime.now()) {
+                needMembers.remove().lookup().requests().forEach(request -> request.searchNumber = 0);
+            }
+        } else if (membersBarrier == null && !needMembers.isEmpty()) {
+            membersBarrier = barrier(
+                    needMembers.stream().map(NeedsMembers::lookup).toList(),
+                    reader.consumer().assignment());
         }
-    } else if (membersBarrier == null && !needMembers.isEmpty()) {
-        membersBarrier = barrier(needMembers.stream().map(NeedsMembers::lookup).toList(), reader.consumer().assignment());
-    }
-    if (membersBarrier != null && reader.hasReached(membersBarrier.ends())) {
-        for (RetainedLookup lookup : membersBarrier.lookups()) {
-            needMembers.remove();
-            feed.search(lookup, routed, runtime.now());
+        if (membersBarrier != null && reader.hasReached(membersBarrier.ends())) {
+            for (RetainedLookup lookup : membersBarrier.lookups()) {
+                needMembers.remove();
+                feed.search(lookup, routed, runtime.now());
+            }
+            membersBarrier = null;
         }
-        membersBarrier = null;
     }
-}
 
-/**
- * Uses the admin client, because a request of the consumer would wait behind
- * the fetch that is in flight.
- */
-private Barrier barrier(List<RetainedLookup> lookups, Collection<TopicPartition> of) throws InterruptedException {
-    Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
-    of.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
-    var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs((int) LOOKUP_MILLIS);
-    try {
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        runtime.admin().listOffsets(latest, options).all().get().forEach((partition, end) -> ends.put(partition, end.offset()));
-        return new Barrier(lookups, ends);
-    } catch (ExecutionException e) {
-        throw new KafkaException("Failed to fetch the end offsets for retained messages: " + e.getCause(), e);
+    /**
+     * Uses the admin client, because a request of the consumer would wait behind
+     * the fetch that is in flight.
+     */
+    private Barrier barrier(List<RetainedLookup> lookups, Collection<TopicPartition> of) throws InterruptedException {
+        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+        of.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
+        var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs((int) LOOKUP_MILLIS);
+        try {
+            Map<TopicPartition, Long> ends = new HashMap<>();
+            runtime.admin()
+                    .listOffsets(latest, options)
+                    .all()
+                    .get()
+                    .forEach((partition, end) -> ends.put(partition, end.offset()));
+            return new Barrier(lookups, ends);
+        } catch (ExecutionException e) {
+            throw new KafkaException("Failed to fetch the end offsets for retained messages: " + e.getCause(), e);
+        }
     }
-}
 
-private Set<NeighborhoodId> neededNeighborhoods() {
-    Set<NeighborhoodId> needed = new HashSet<>();
-    if (!table.isEmpty()) {
-        needed.addAll(followed);
-        needed.addAll(feed.neighborhoods());
-        needMembers.forEach(each -> each.lookup().neighborhoods().forEach(needed::add));
-        needed.removeIf(neighborhood -> !neighborhood.hasMembers());
+    private Set<NeighborhoodId> neededNeighborhoods() {
+        Set<NeighborhoodId> needed = new HashSet<>();
+        if (!table.isEmpty()) {
+            needed.addAll(followed);
+            needed.addAll(feed.neighborhoods());
+            needMembers.forEach(each -> each.lookup().neighborhoods().forEach(needed::add));
+            needed.removeIf(neighborhood -> !neighborhood.hasMembers());
+        }
+        return needed;
     }
-    return needed;
-}
 
     private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries) {
         if (record.topic().equals(runtime.config().topics().retained())) {

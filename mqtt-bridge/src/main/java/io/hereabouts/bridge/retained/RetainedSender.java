@@ -42,7 +42,10 @@ public final class RetainedSender implements RetainedSource.Matches {
     private @Nullable Placeholder placeholder;
 
     /** @param matches returns the messages that match the topic filter and neighborhood of a subscription, in order */
-    public RetainedSender(SubscriptionTable subscriptions, Outboxes outboxes, Executor loop,
+    public RetainedSender(
+            SubscriptionTable subscriptions,
+            Outboxes outboxes,
+            Executor loop,
             Function<Subscription, List<? extends RetainedMessage>> matches) {
         this.subscriptions = subscriptions;
         this.outboxes = outboxes;
@@ -64,15 +67,22 @@ public final class RetainedSender implements RetainedSource.Matches {
 
     @Override
     public void served(Subscription subscription) {
-        List<? extends RetainedMessage> messages = Objects.requireNonNull(matches).apply(subscription);
+        List<? extends RetainedMessage> messages =
+                Objects.requireNonNull(matches).apply(subscription);
         if (messages.isEmpty()) {
             return;
         }
         if (placeholder == null) {
             placeholder = Placeholder.append(outboxes, subscription.client());
         }
-        if (placeholder != null && placeholder.reserve(messages.size(), subscription.options().qos())) {
-            unsent.add(new Unsent(subscription, messages.stream().map(RetainedMessage::softReference).toList().iterator()));
+        if (placeholder != null
+                && placeholder.reserve(messages.size(), subscription.options().qos())) {
+            unsent.add(new Unsent(
+                    subscription,
+                    messages.stream()
+                            .map(RetainedMessage::softReference)
+                            .toList()
+                            .iterator()));
         }
     }
 
@@ -111,10 +121,17 @@ public final class RetainedSender implements RetainedSource.Matches {
         List<Placeholder.Insertion> batch = new ArrayList<>();
         long bytes = 0;
         int geofenceCharacters = 0;
-        for (int i = 0; i < BATCH_MESSAGES && bytes < maxBytes && geofenceCharacters < GeofenceCodec.MAX_BYTES && !unsent.isEmpty(); i++) {
+        for (int i = 0;
+                i < BATCH_MESSAGES
+                        && bytes < maxBytes
+                        && geofenceCharacters < GeofenceCodec.MAX_BYTES
+                        && !unsent.isEmpty();
+                i++) {
             Unsent next = unsent.element();
             Subscription current = subscriptions.get(next.subscription.key());
-            if (!next.messages.hasNext() || current == null || !current.constraint().demandsSame(next.subscription.constraint())) {
+            if (!next.messages.hasNext()
+                    || current == null
+                    || !current.constraint().demandsSame(next.subscription.constraint())) {
                 unsent.remove();
                 continue;
             }
@@ -123,8 +140,10 @@ public final class RetainedSender implements RetainedSource.Matches {
                 bytes += retained.ref().size();
                 geofenceCharacters += retained.geofenceCharacters();
                 Message message = retained.message();
-                outboxes.fanOut().retained(current, message)
-                        .ifPresent(recipient -> batch.add(new Placeholder.Insertion(recipient, retained.ref(), message)));
+                outboxes.fanOut()
+                        .retained(current, message)
+                        .ifPresent(
+                                recipient -> batch.add(new Placeholder.Insertion(recipient, retained.ref(), message)));
             }
         }
         return batch;

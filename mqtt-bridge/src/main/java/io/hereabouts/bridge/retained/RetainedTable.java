@@ -34,7 +34,7 @@ final class RetainedTable {
 
     private final SharedBudget memory;
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
-private final RetainedIndex<Retained> byTopic = new RetainedIndex<>();
+    private final RetainedIndex<Retained> byTopic = new RetainedIndex<>();
     private final Map<String, List<RetainedKey>> byEntity = new HashMap<>();
     private final Map<RetainedKey, RetainedVersion> tombstones = new LinkedHashMap<>();
     private long tombstoneBytes;
@@ -51,8 +51,8 @@ private final RetainedIndex<Retained> byTopic = new RetainedIndex<>();
             removeTombstone(key);
             // The value is replaced atomically, so that a concurrent publisher is not charged for a new key.
             Retained before = all.put(key, next);
-byTopic.put(key, next);
- if (before == null && Keys.isEntity(key.entity())) {
+            byTopic.put(key, next);
+            if (before == null && Keys.isEntity(key.entity())) {
                 byEntity.computeIfAbsent(key.entity(), e -> new ArrayList<>(1)).add(key);
             } else if (before != null) {
                 memory.add(before.user(), -Retained.bytes(key, before.framed().length));
@@ -104,9 +104,10 @@ byTopic.put(key, next);
         return ofEntity;
     }
 
-/** See {@link RetainedIndex#matching}. */
-List<Retained> matching(TopicFilter filter, int limit) { return byTopic.matching(filter, limit); }
-
+    /** See {@link RetainedIndex#matching}. */
+    List<Retained> matching(TopicFilter filter, int limit) {
+        return byTopic.matching(filter, limit);
+    }
 
     /** Thread-safe. */
     public @Nullable Retained get(RetainedKey key) {
@@ -169,7 +170,7 @@ List<Retained> matching(TopicFilter filter, int limit) { return byTopic.matching
     private void remove(RetainedKey key) {
         Retained before = all.remove(key);
         if (before != null) {
-byTopic.remove(key);
+            byTopic.remove(key);
             memory.add(before.user(), -Retained.bytes(key, before.framed().length));
             List<RetainedKey> ofEntity = byEntity.get(key.entity());
             if (ofEntity != null) {

@@ -21,7 +21,8 @@ record RetainedVersion(SourcePosition position, long firstOffset) {
 
     static RetainedVersion of(ConsumerRecord<byte[], byte[]> record) {
         return new RetainedVersion(
-                SourcePosition.of(record.headers()), SourcePosition.number(record.headers(), FIRST_OFFSET, record.offset()));
+                SourcePosition.of(record.headers()),
+                SourcePosition.number(record.headers(), FIRST_OFFSET, record.offset()));
     }
 
     /** The headers for writing the record again. */

@@ -83,8 +83,9 @@ final class RetainedWriter implements Publishing.RetainedSink {
      * @param last null if the newest version is a clear
      */
     void rewrite(RetainedKey key, RetainedVersion at, @Nullable Retained last) {
-        var record =
-                last == null ? record(key, at.headers(), null, null, null) : record(key, at.headers(), null, last.framed(), last.user());
+        var record = last == null
+                ? record(key, at.headers(), null, null, null)
+                : record(key, at.headers(), null, last.framed(), last.user());
         producer.send(record, (offset, failure) -> {
             if (failure != null) {
                 LOG.warn(
@@ -96,10 +97,14 @@ final class RetainedWriter implements Publishing.RetainedSink {
     }
 
     private ProducerRecord<byte[], byte[]> record(
-            RetainedKey key, List<Header> headers, @Nullable Long time, byte @Nullable [] value, @Nullable String user) {
+            RetainedKey key,
+            List<Header> headers,
+            @Nullable Long time,
+            byte @Nullable [] value,
+            @Nullable String user) {
         byte[] bytes = key.bytes();
-        var record = new ProducerRecord<>(
-                topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, headers);
+        var record =
+                new ProducerRecord<>(topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, headers);
         UserHeader.write(record.headers(), user);
         return record;
     }

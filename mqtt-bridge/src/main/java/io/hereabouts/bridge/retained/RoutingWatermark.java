@@ -116,8 +116,9 @@ final class RoutingWatermark {
         }
         for (Generation generation : generations.all()) {
             if (generation.number() == position.generation()) {
-                int partition = position.partition() != SourcePosition.PARTITION_OF_KEY ? position.partition() :
-                        Partitions.partitionOf(entity.getBytes(StandardCharsets.UTF_8), generation.partitions());
+                int partition = position.partition() != SourcePosition.PARTITION_OF_KEY
+                        ? position.partition()
+                        : Partitions.partitionOf(entity.getBytes(StandardCharsets.UTF_8), generation.partitions());
                 return dispatched.get().watermarks().covers(generation.number(), partition, position.offset())
                         || reached.getOrDefault(new Source(generation.number(), partition), 0L) > position.offset();
             }

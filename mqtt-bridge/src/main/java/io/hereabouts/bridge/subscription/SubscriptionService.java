@@ -50,8 +50,12 @@ public final class SubscriptionService {
     private final Set<String> moved = new HashSet<>();
 
     public SubscriptionService(
-            EdgeRuntime runtime, Subscriptions subscriptions, Storage sessions, RetainedSource retained, List<SubscriptionListener> listeners) {
-this.retained = retained;
+            EdgeRuntime runtime,
+            Subscriptions subscriptions,
+            Storage sessions,
+            RetainedSource retained,
+            List<SubscriptionListener> listeners) {
+        this.retained = retained;
         this.sessions = sessions;
         this.runtime = runtime;
         this.subscriptions = subscriptions;
@@ -174,15 +178,22 @@ this.retained = retained;
     /** The task runs separately on the edge loop, because an outcome must not call back into {@link Subscriptions}. */
     private void whenDecided(List<Attempt> attempts, Consumer<RetainedSource.Matches> task) {
         var verdicts = attempts.stream().map(Attempt::verdict).toArray(CompletableFuture<?>[]::new);
-        EdgeLoop.watch(CompletableFuture.allOf(verdicts).thenRunAsync(() -> {
- List<Subscription> granted = attempts.stream().filter(attempt -> attempt.verdict().join().equals(Verdict.GRANTED))
-   .map(attempt -> Objects.requireNonNull(attempt.pending()).wanted()).toList();
- EdgeLoop.watch(retained.lookUp(granted).thenAccept(task));
-}, runtime.loop()));
+        EdgeLoop.watch(CompletableFuture.allOf(verdicts)
+                .thenRunAsync(
+                        () -> {
+                            List<Subscription> granted = attempts.stream()
+                                    .filter(attempt -> attempt.verdict().join().equals(Verdict.GRANTED))
+                                    .map(attempt -> Objects.requireNonNull(attempt.pending())
+                                            .wanted())
+                                    .toList();
+                            EdgeLoop.watch(retained.lookUp(granted).thenAccept(task));
+                        },
+                        runtime.loop()));
     }
 
     /** Serves the subscriptions that were granted, stores the session, and then reports the verdicts. */
-    private void commit(String client, List<Attempt> attempts, RetainedSource.Matches matches, Consumer<List<Verdict>> suback) {
+    private void commit(
+            String client, List<Attempt> attempts, RetainedSource.Matches matches, Consumer<List<Verdict>> suback) {
         List<CompletableFuture<Void>> beforeSuback = new ArrayList<>();
         List<Runnable> afterSuback = new ArrayList<>();
         for (Attempt attempt : attempts) {
@@ -192,22 +203,26 @@ this.retained = retained;
         }
         // A field edge serves its own subscriber after this SUBACK, so it needs the retained messages before that.
         if (UplinkProtocol.isFieldEdge(client)) {
-            beforeSuback.add(matches.send().completeOnTimeout(null, 1, TimeUnit.SECONDS).thenRunAsync(() -> {}, runtime.loop()));
+            beforeSuback.add(
+                    matches.send().completeOnTimeout(null, 1, TimeUnit.SECONDS).thenRunAsync(() -> {}, runtime.loop()));
         }
         // A change of region that fails is retried later, so it does not fail the SUBSCRIBE.
         EdgeLoop.watch(CompletableFuture.allOf(beforeSuback.toArray(CompletableFuture<?>[]::new))
                 .handle((done, failure) -> {
                     suback.accept(
                             attempts.stream().map(each -> each.verdict().join()).toList());
-var unused = matches.send();
- afterSuback.forEach(Runnable::run);
+                    var unused = matches.send();
+                    afterSuback.forEach(Runnable::run);
                     listeners.forEach(SubscriptionListener::acknowledged);
                     return null;
                 }));
     }
 
     private void serve(
-            PendingSubscription pending, RetainedSource.Matches matches, List<CompletableFuture<Void>> beforeSuback, List<Runnable> afterSuback) {
+            PendingSubscription pending,
+            RetainedSource.Matches matches,
+            List<CompletableFuture<Void>> beforeSuback,
+            List<Runnable> afterSuback) {
         Subscription wanted = pending.wanted();
         Subscription replaced = table().get(wanted.key());
         if (!subscriptions.commit(pending)) {
@@ -225,7 +240,7 @@ var unused = matches.send();
                 task.run();
             }
         });
-matches.served(wanted);
+        matches.served(wanted);
         listeners.forEach(listener -> listener.subscribed(wanted, replaced, ifStillServed));
         beforeSuback.add(sessions.store(wanted.client()));
     }

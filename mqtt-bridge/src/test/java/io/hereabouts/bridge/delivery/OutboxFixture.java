@@ -69,10 +69,12 @@ public final class OutboxFixture {
         return link;
     }
 
-/** Reports the client's PUBACK for a packet. */
-public void acknowledge(RecordingLink link, Outbound.Publish packet) {
-Objects.requireNonNull(outboxes.of(packet.recipient().client())).acknowledged(link, List.of(new Acknowledgement(Acknowledgement.Kind.COMPLETED, packet.packetId())), now);
-}
+    /** Reports the client's PUBACK for a packet. */
+    public void acknowledge(RecordingLink link, Outbound.Publish packet) {
+        Objects.requireNonNull(outboxes.of(packet.recipient().client()))
+                .acknowledged(
+                        link, List.of(new Acknowledgement(Acknowledgement.Kind.COMPLETED, packet.packetId())), now);
+    }
 
     Outbox open(String client) {
         Outbox outbox = new Outbox(client, new Progress(EDGE, 0, null), outboxes);

@@ -52,9 +52,10 @@ class RetainedDeliveriesTest {
     private final OutboxFixture edge = new OutboxFixture(config -> config);
     private final SubscriptionTable subscriptions = edge.table();
     private final RecordingLink link = edge.connect("s", "t", "never", "elsewhere", "later", "gone", "publisher");
-private final Queue<Runnable> loop = new ArrayDeque<>();
-private List<Retained> snapshot = List.of();
-private final RetainedDeliveries deliveries = new RetainedDeliveries(subscriptions, table, edge.outboxes(), loop::add, () -> Instant.EPOCH, this::answer);
+    private final Queue<Runnable> loop = new ArrayDeque<>();
+    private List<Retained> snapshot = List.of();
+    private final RetainedDeliveries deliveries =
+            new RetainedDeliveries(subscriptions, table, edge.outboxes(), loop::add, () -> Instant.EPOCH, this::answer);
     private final Retained retained = kept("a", "e", 10);
 
     @BeforeEach
@@ -71,35 +72,41 @@ private final RetainedDeliveries deliveries = new RetainedDeliveries(subscriptio
                 new Subscription.Options(qos, false, false, handling, 7));
     }
 
-private void answer(RetainedLookup lookup) {
-RetainedRequest request = lookup.requests().get(0);
-asked.add(request);
-request.searchNumber = asked.size();
-Watermarks published = new Watermarks();
-snapshot.forEach(each -> published.advance(each.position()));
-lookup.result().complete(new RetainedLookup.Snapshot(Map.of(request, snapshot), published));
-}
+    private void answer(RetainedLookup lookup) {
+        RetainedRequest request = lookup.requests().get(0);
+        asked.add(request);
+        request.searchNumber = asked.size();
+        Watermarks published = new Watermarks();
+        snapshot.forEach(each -> published.advance(each.position()));
+        lookup.result().complete(new RetainedLookup.Snapshot(Map.of(request, snapshot), published));
+    }
 
-private void runLoop() { while (!loop.isEmpty()) { loop.remove().run(); } }
+    private void runLoop() {
+        while (!loop.isEmpty()) {
+            loop.remove().run();
+        }
+    }
 
-private RetainedSource.Matches serve(Subscription subscription) {
-var matches = deliveries.lookUp(List.of(subscription));
-runLoop();
-subscriptions.put(subscription);
-matches.join().served(subscription);
-return matches.join();
-}
+    private RetainedSource.Matches serve(Subscription subscription) {
+        var matches = deliveries.lookUp(List.of(subscription));
+        runLoop();
+        subscriptions.put(subscription);
+        matches.join().served(subscription);
+        return matches.join();
+    }
 
-private Subscription subscribe(Subscription subscription) {
-var sent = serve(subscription).send();
-runLoop();
-assertThat(sent).isDone();
-return subscription;
-}
+    private Subscription subscribe(Subscription subscription) {
+        var sent = serve(subscription).send();
+        runLoop();
+        assertThat(sent).isDone();
+        return subscription;
+    }
 
     private void handOut(Retained what, Set<Subscription> to, Map<NeighborhoodId, Long> neighborhoods) {
-        var requests = asked.stream().filter(request -> to.contains(request.subscription)).collect(Collectors.toSet());
-deliveries.deliver(List.of(new RetainedCandidate(what, requests, neighborhoods)), 0);
+        var requests = asked.stream()
+                .filter(request -> to.contains(request.subscription))
+                .collect(Collectors.toSet());
+        deliveries.deliver(List.of(new RetainedCandidate(what, requests, neighborhoods)), 0);
     }
 
     private void live(long offset, NeighborhoodId... neighborhoods) {
@@ -137,7 +144,9 @@ deliveries.deliver(List.of(new RetainedCandidate(what, requests, neighborhoods))
         subscribe(subscription("t", HERE, 1, 1));
         subscribe(subscription("t", THERE, 1, 1));
         subscribe(subscription("u", HERE, 1, 2));
-assertThat(asked).extracting(request -> request.subscription.client() + " " + request.replaces).containsExactly("s false", "s true", "t false", "t true");
+        assertThat(asked)
+                .extracting(request -> request.subscription.client() + " " + request.replaces)
+                .containsExactly("s false", "s true", "t false", "t true");
     }
 
     @Test
@@ -254,56 +263,78 @@ assertThat(asked).extracting(request -> request.subscription.client() + " " + re
         assertThat(sizes).containsExactly(2, 2, 1);
     }
 
-@Test void shouldSkipOnlyTheLiveMessagesThatAreOlderThanTheSnapshotOfANewSubscription() {
-Subscription replaced = subscribe(subscription("t", HERE, 1, 0));
-snapshot = List.of(retained);
-subscribe(replaced);
-Subscription fresh = subscribe(subscription("s", HERE, 1, 0));
+    @Test
+    void shouldSkipOnlyTheLiveMessagesThatAreOlderThanTheSnapshotOfANewSubscription() {
+        Subscription replaced = subscribe(subscription("t", HERE, 1, 0));
+        snapshot = List.of(retained);
+        subscribe(replaced);
+        Subscription fresh = subscribe(subscription("s", HERE, 1, 0));
 
-assertThat(deliveries.restrict(at(10), 0)).rejects(fresh).accepts(replaced);
-assertThat(deliveries.restrict(at(11), 0)).isNull();
-assertThat(deliveries.restrict(new SourcePosition(1, 1, 3), 0)).isNull();
-}
+        assertThat(deliveries.restrict(at(10), 0)).rejects(fresh).accepts(replaced);
+        assertThat(deliveries.restrict(at(11), 0)).isNull();
+        assertThat(deliveries.restrict(new SourcePosition(1, 1, 3), 0)).isNull();
+    }
 
-@Test void shouldDeliverACandidateWhoseLiveMessageWasSkipped() {
-snapshot = List.of(kept("a", "other", 11));
-Subscription s = subscribe(subscription("s", HERE, 1, 0));
-live(10, HERE);
-handOut(retained, Set.of(s), Map.of());
-assertThat(ids(link)).containsExactly("id-11", "id-10");
-}
+    @Test
+    void shouldDeliverACandidateWhoseLiveMessageWasSkipped() {
+        snapshot = List.of(kept("a", "other", 11));
+        Subscription s = subscribe(subscription("s", HERE, 1, 0));
+        live(10, HERE);
+        handOut(retained, Set.of(s), Map.of());
+        assertThat(ids(link)).containsExactly("id-11", "id-10");
+    }
 
-@Test void shouldDropACandidateAfterALiveMessageOfAnotherPublisher() {
-Subscription s = subscribe(subscription("s", HERE, 1, 0));
-deliveries.live(Keys.ofPublisher("b"), RetainedRecord.publication("a", "b", null), new SourcePosition(1, 1, 3), List.of(HERE.handle()));
-handOut(kept("a", Keys.ofPublisher("a"), 10), Set.of(s), Map.of());
-assertThat(link.publishes()).isEmpty();
-}
+    @Test
+    void shouldDropACandidateAfterALiveMessageOfAnotherPublisher() {
+        Subscription s = subscribe(subscription("s", HERE, 1, 0));
+        deliveries.live(
+                Keys.ofPublisher("b"),
+                RetainedRecord.publication("a", "b", null),
+                new SourcePosition(1, 1, 3),
+                List.of(HERE.handle()));
+        handOut(kept("a", Keys.ofPublisher("a"), 10), Set.of(s), Map.of());
+        assertThat(link.publishes()).isEmpty();
+    }
 
-@ParameterizedTest @CsvSource({"0, 0", "0, 1", "1, 0", "1, 1"})
-void shouldSendAllRetainedMessagesBetweenEarlierAndLaterCopies(int retainedQos, int liveQos) {
-RecordingLink slow = edge.connect("slow");
-LongStream.range(0, 150).forEach(number -> offerLive(number, liveQos));
-snapshot = LongStream.range(150, 1_300).mapToObj(number -> kept("a", "e" + number, number)).toList();
-RetainedSource.Matches matches = serve(subscription("slow", HERE, retainedQos, 0));
-offerLive(1_300, liveQos);
-var sent = matches.send();
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0, 1", "1, 0", "1, 1"})
+    void shouldSendAllRetainedMessagesBetweenEarlierAndLaterCopies(int retainedQos, int liveQos) {
+        RecordingLink slow = edge.connect("slow");
+        LongStream.range(0, 150).forEach(number -> offerLive(number, liveQos));
+        snapshot = LongStream.range(150, 1_300)
+                .mapToObj(number -> kept("a", "e" + number, number))
+                .toList();
+        RetainedSource.Matches matches = serve(subscription("slow", HERE, retainedQos, 0));
+        offerLive(1_300, liveQos);
+        var sent = matches.send();
 
-for (int acknowledged = 0; acknowledged < slow.publishes().size(); acknowledged++) {
-  edge.acknowledge(slow, slow.publishes().get(acknowledged));
-  runLoop();
-}
+        for (int acknowledged = 0; acknowledged < slow.publishes().size(); acknowledged++) {
+            edge.acknowledge(slow, slow.publishes().get(acknowledged));
+            runLoop();
+        }
 
-assertThat(sent).isDone();
-assertThat(ids(slow)).isEqualTo(LongStream.rangeClosed(0, 1_300).mapToObj(number -> "id-" + number).toList());
-assertThat(edge.outboxes().bufferedBytes()).isZero();
-}
+        assertThat(sent).isDone();
+        assertThat(ids(slow))
+                .isEqualTo(LongStream.rangeClosed(0, 1_300)
+                        .mapToObj(number -> "id-" + number)
+                        .toList());
+        assertThat(edge.outboxes().bufferedBytes()).isZero();
+    }
 
-private void offerLive(long number, int qos) {
-Retained message = kept("a", "e", number);
-edge.outboxes().offer(new Recipient("slow", qos, List.of(), List.of(), RetainFlag.CLEARED, null), message.ref(), message.message(), 0);
-edge.outboxes().flush();
-}
+    private void offerLive(long number, int qos) {
+        Retained message = kept("a", "e", number);
+        edge.outboxes()
+                .offer(
+                        new Recipient("slow", qos, List.of(), List.of(), RetainFlag.CLEARED, null),
+                        message.ref(),
+                        message.message(),
+                        0);
+        edge.outboxes().flush();
+    }
 
-private static List<String> ids(RecordingLink of) { return of.publishes().stream().map(each -> each.message().publication().getPublicationId()).toList(); }
+    private static List<String> ids(RecordingLink of) {
+        return of.publishes().stream()
+                .map(each -> each.message().publication().getPublicationId())
+                .toList();
+    }
 }

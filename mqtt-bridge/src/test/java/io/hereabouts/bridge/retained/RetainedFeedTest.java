@@ -61,21 +61,31 @@ class RetainedFeedTest {
         feed.changed(retained);
     }
 
-/** Searches after the SUBSCRIBE has stopped waiting, so that all matches become candidates. */
-private void subscribed(Subscription subscription) {
-feed.search(new RetainedLookup(List.of(new RetainedRequest(subscription, false)), CompletableFuture.completedFuture(RetainedLookup.Snapshot.EMPTY)), retained -> false, 0);
-}
+    /** Searches after the SUBSCRIBE has stopped waiting, so that all matches become candidates. */
+    private void subscribed(Subscription subscription) {
+        feed.search(
+                new RetainedLookup(
+                        List.of(new RetainedRequest(subscription, false)),
+                        CompletableFuture.completedFuture(RetainedLookup.Snapshot.EMPTY)),
+                retained -> false,
+                0);
+    }
 
-private List<Long> snapshot(boolean replaces, long routedUpTo) {
-var lookup = new RetainedLookup(List.of(new RetainedRequest(S, replaces)), new CompletableFuture<>());
-feed.search(lookup, retained -> retained.position().offset() <= routedUpTo, 0);
-return lookup.result().join().matches().values().stream().flatMap(List::stream).map(retained -> retained.position().offset()).toList();
-}
+    private List<Long> snapshot(boolean replaces, long routedUpTo) {
+        var lookup = new RetainedLookup(List.of(new RetainedRequest(S, replaces)), new CompletableFuture<>());
+        feed.search(lookup, retained -> retained.position().offset() <= routedUpTo, 0);
+        return lookup.result().join().matches().values().stream()
+                .flatMap(List::stream)
+                .map(retained -> retained.position().offset())
+                .toList();
+    }
 
     private List<String> due(long upTo) {
         return feed.due(r -> r.position().offset() <= upTo, 500).stream()
                 .map(h -> h.retained().position().offset() + " "
-                        + h.requests().stream().map(request -> request.subscription.client()).toList()
+                        + h.requests().stream()
+                                .map(request -> request.subscription.client())
+                                .toList()
                         + h.neighborhoods().keySet().size())
                 .toList();
     }
@@ -160,15 +170,15 @@ return lookup.result().join().matches().values().stream().flatMap(List::stream).
         assertThat(due(9)).as("also what is retained only now").containsExactly("2 []1");
     }
 
-@Test void shouldWaitForTheWatermarkOnlyIfTheSubscriptionReplacesAnother() {
-retain(kept("a/1", "in", 3));
-retain(kept("a/2", "in", 2));
-assertThat(snapshot(false, 0)).containsExactly(2L, 3L);
-assertThat(feed.isWaiting()).isFalse();
-assertThat(snapshot(true, 2)).containsExactly(2L);
-assertThat(due(3)).containsExactly("3 [s]0");
-}
-
+    @Test
+    void shouldWaitForTheWatermarkOnlyIfTheSubscriptionReplacesAnother() {
+        retain(kept("a/1", "in", 3));
+        retain(kept("a/2", "in", 2));
+        assertThat(snapshot(false, 0)).containsExactly(2L, 3L);
+        assertThat(feed.isWaiting()).isFalse();
+        assertThat(snapshot(true, 2)).containsExactly(2L);
+        assertThat(due(3)).containsExactly("3 [s]0");
+    }
 
     @Test
     void shouldGoThroughTheNeighborhoodWhenThatIsSmaller() {

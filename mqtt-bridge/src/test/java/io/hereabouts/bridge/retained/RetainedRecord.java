@@ -30,7 +30,9 @@ final class RetainedRecord {
         return new SourcePosition(1, 0, offset);
     }
 
-static RetainedVersion version(long offset) { return new RetainedVersion(at(offset), 0); }
+    static RetainedVersion version(long offset) {
+        return new RetainedVersion(at(offset), 0);
+    }
 
     static Retained kept(String topic, String entity, long offset) {
         return kept(topic, entity, offset, null);

@@ -16,46 +16,61 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.Test;
 
 class RetainedVersionTest {
-private static final RetainedKey PLAIN = new RetainedKey("a", Keys.ofPublisher("p"));
+    private static final RetainedKey PLAIN = new RetainedKey("a", Keys.ofPublisher("p"));
 
-private final RetainedTable table = new RetainedTable(1_000_000);
-private long nextOffset;
+    private final RetainedTable table = new RetainedTable(1_000_000);
+    private long nextOffset;
 
-private RetainedTable.Change append(RetainedKey key, List<Header> headers, String payload) throws Exception {
-var record = new ConsumerRecord<>("retained", 0, nextOffset++, key.bytes(), Framing.encode(RetainedRecord.publication("a", payload, null)));
-headers.forEach(record.headers()::add);
-RetainedVersion version = RetainedVersion.of(record);
-return payload.isEmpty() ? table.clear(key, version) : table.put(Retained.of(key, version, record));
-}
+    private RetainedTable.Change append(RetainedKey key, List<Header> headers, String payload) throws Exception {
+        var record = new ConsumerRecord<>(
+                "retained",
+                0,
+                nextOffset++,
+                key.bytes(),
+                Framing.encode(RetainedRecord.publication("a", payload, null)));
+        headers.forEach(record.headers()::add);
+        RetainedVersion version = RetainedVersion.of(record);
+        return payload.isEmpty() ? table.clear(key, version) : table.put(Retained.of(key, version, record));
+    }
 
-private static List<Header> at(int partition, long offset) { return new SourcePosition(1, partition, offset).headers(); }
+    private static List<Header> at(int partition, long offset) {
+        return new SourcePosition(1, partition, offset).headers();
+    }
 
-@Test void shouldLetTheLaterValueOrClearOfAnotherPublisherWin() throws Exception {
-append(PLAIN, at(0, 900), "first");
-assertThat(append(PLAIN, at(1, 5), "second")).isEqualTo(RetainedTable.Change.APPLIED);
-assertThat(append(PLAIN, at(2, 5), "")).isEqualTo(RetainedTable.Change.APPLIED);
-assertThat(append(PLAIN, at(3, 0), "third")).isEqualTo(RetainedTable.Change.APPLIED);
-}
+    @Test
+    void shouldLetTheLaterValueOrClearOfAnotherPublisherWin() throws Exception {
+        append(PLAIN, at(0, 900), "first");
+        assertThat(append(PLAIN, at(1, 5), "second")).isEqualTo(RetainedTable.Change.APPLIED);
+        assertThat(append(PLAIN, at(2, 5), "")).isEqualTo(RetainedTable.Change.APPLIED);
+        assertThat(append(PLAIN, at(3, 0), "third")).isEqualTo(RetainedTable.Change.APPLIED);
+    }
 
-@Test void shouldNotLetARewrittenRecordReplaceTheValueOfAnotherPublisher() throws Exception {
-append(PLAIN, at(0, 9), "online");
-assertThat(append(PLAIN, at(0, 8), "offline")).isEqualTo(RetainedTable.Change.OLDER);
-List<Header> rewritten = Objects.requireNonNull(table.version(PLAIN)).headers();
-append(PLAIN, at(1, 5), "other");
-assertThat(append(PLAIN, rewritten, "online")).isEqualTo(RetainedTable.Change.OLDER);
-}
+    @Test
+    void shouldNotLetARewrittenRecordReplaceTheValueOfAnotherPublisher() throws Exception {
+        append(PLAIN, at(0, 9), "online");
+        assertThat(append(PLAIN, at(0, 8), "offline")).isEqualTo(RetainedTable.Change.OLDER);
+        List<Header> rewritten = Objects.requireNonNull(table.version(PLAIN)).headers();
+        append(PLAIN, at(1, 5), "other");
+        assertThat(append(PLAIN, rewritten, "online")).isEqualTo(RetainedTable.Change.OLDER);
+    }
 
-@Test void shouldReadAndReplaceTheRecordsOfVersion1() throws Exception {
-List<Header> old = List.of(new RecordHeader("generation", new byte[] {0, 0, 0, 0, 0, 0, 0, 1}), new RecordHeader("offset", new byte[] {0, 0, 0, 0, 0, 0, 0, 99}));
-RetainedKey bridged = RetainedKey.parse(("a\0\1" + "82a2a958a9bece5b").getBytes(UTF_8));
-RetainedKey ofEntity = RetainedKey.parse("a\0car".getBytes(UTF_8));
-append(bridged, old, "old");
-append(ofEntity, old, "old");
-assertThat(table.matching(TopicFilter.parse("a"), 9)).extracting(Retained::position).hasSize(2).containsOnly(new SourcePosition(1, SourcePosition.PARTITION_OF_KEY, 99));
+    @Test
+    void shouldReadAndReplaceTheRecordsOfVersion1() throws Exception {
+        List<Header> old = List.of(
+                new RecordHeader("generation", new byte[] {0, 0, 0, 0, 0, 0, 0, 1}),
+                new RecordHeader("offset", new byte[] {0, 0, 0, 0, 0, 0, 0, 99}));
+        RetainedKey bridged = RetainedKey.parse(("a\0\1" + "82a2a958a9bece5b").getBytes(UTF_8));
+        RetainedKey ofEntity = RetainedKey.parse("a\0car".getBytes(UTF_8));
+        append(bridged, old, "old");
+        append(ofEntity, old, "old");
+        assertThat(table.matching(TopicFilter.parse("a"), 9))
+                .extracting(Retained::position)
+                .hasSize(2)
+                .containsOnly(new SourcePosition(1, SourcePosition.PARTITION_OF_KEY, 99));
 
-assertThat(append(ofEntity, at(3, 98), "")).isEqualTo(RetainedTable.Change.OLDER);
-append(ofEntity, at(3, 100), "");
-append(PLAIN, at(0, 0), "");
-assertThat(table.isEmpty()).isTrue();
-}
+        assertThat(append(ofEntity, at(3, 98), "")).isEqualTo(RetainedTable.Change.OLDER);
+        append(ofEntity, at(3, 100), "");
+        append(PLAIN, at(0, 0), "");
+        assertThat(table.isEmpty()).isTrue();
+    }
 }

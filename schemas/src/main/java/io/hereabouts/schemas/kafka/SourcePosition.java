@@ -43,12 +43,15 @@ public record SourcePosition(int generation, int partition, long offset) {
     public static long number(Headers headers, String name, long absent) {
         Header header = headers.lastHeader(name);
         byte[] value = header == null ? null : header.value();
-        return value == null || value.length != Long.BYTES ? absent : ByteBuffer.wrap(value).getLong();
+        return value == null || value.length != Long.BYTES
+                ? absent
+                : ByteBuffer.wrap(value).getLong();
     }
 
     /** Creates a header that {@link #number} reads. */
     public static Header header(String name, long value) {
-        return new RecordHeader(name, ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+        return new RecordHeader(
+                name, ByteBuffer.allocate(Long.BYTES).putLong(value).array());
     }
 
     /** Whether the offsets of the two positions can be compared. */

@@ -31,13 +31,14 @@ class RetainedRecordsTest {
                 .isInstanceOf(UndecodableException.class);
     }
 
-@Test void shouldOrderByGenerationThenByOffsetWithinAPartition() {
-var position = new SourcePosition(1, 4, 7);
-assertThat(position.isBefore(new SourcePosition(1, 4, 8))).isTrue();
-assertThat(position.isBefore(new SourcePosition(2, 0, 3))).isTrue();
-assertThat(position.isBefore(new SourcePosition(1, 5, 8))).isFalse();
-assertThat(position.isBefore(position)).isFalse();
-}
+    @Test
+    void shouldOrderByGenerationThenByOffsetWithinAPartition() {
+        var position = new SourcePosition(1, 4, 7);
+        assertThat(position.isBefore(new SourcePosition(1, 4, 8))).isTrue();
+        assertThat(position.isBefore(new SourcePosition(2, 0, 3))).isTrue();
+        assertThat(position.isBefore(new SourcePosition(1, 5, 8))).isFalse();
+        assertThat(position.isBefore(position)).isFalse();
+    }
 
     @Test
     void shouldTravelInHeaders() {
