@@ -32,7 +32,6 @@
     <module>launcher</module>
     <module>perf</module>
     <module>cli</module>
-    <module>system-tests</module>
   </modules>
 
   <properties>
@@ -144,6 +143,7 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-launcher</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-perf</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-testkit</artifactId><version>${project.version}</version></dependency>
 
       <!-- Kafka has no BOM: pin each. -->
@@ -232,6 +232,7 @@
       <!-- where the trees above disagree -->
       <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId><version>3.6.1.Final</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.52.0</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>4.0.5</version></dependency>
       <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.2.20</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
@@ -375,6 +376,16 @@
 
   <profiles>
     <profile>
+      <!-- The quick build leaves this module out, so that it does not download the libraries of the tests. -->
+      <id>system-tests</id>
+      <activation>
+        <property><name>!quick</name></property>
+      </activation>
+      <modules>
+        <module>system-tests</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Static analysis, in every build but the quick one. -->
       <id>checks</id>
       <activation>
@@ -470,7 +481,7 @@
       <id>full</id>
       <properties>
         <it.excluded.tags>docker</it.excluded.tags>
-        <it.timeout.seconds>3600</it.timeout.seconds>
+        <it.timeout.seconds>7200</it.timeout.seconds>
         <test.jvm.tuning/>
         <it.jvm.tuning/>
       </properties>

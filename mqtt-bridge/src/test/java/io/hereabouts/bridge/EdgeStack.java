@@ -1,10 +1,5 @@
 package io.hereabouts.bridge;
 
-import static org.awaitility.Awaitility.await;
-
-import com.hivemq.extension.sdk.api.services.Services;
-import com.hivemq.extension.sdk.api.services.session.ClientService;
-import com.hivemq.extension.sdk.api.services.subscription.TopicSubscription;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
@@ -23,18 +18,15 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -89,13 +81,6 @@ final class EdgeStack implements AutoCloseable {
         return edge;
     }
 
-    /**
-     * An edge {@code e} that persists its sessions in this directory, and reconciles its subscriptions every second.
-     */
-    Edge persistentEdge(Path directory) {
-        return edge("e", b -> b.reconcile(Duration.ofSeconds(1)));
-    }
-
     /** Limits of an edge that waits so long for Kafka, and keeps next to nothing of QoS 0 meanwhile. */
     static EdgeConfig.Builder waitingForKafka(EdgeConfig.Builder builder, Duration publishTimeout) {
         return builder.publishTimeout(publishTimeout)
@@ -108,23 +93,6 @@ final class EdgeStack implements AutoCloseable {
         MqttTestClient client = MqttTestClient.connected(edge.port(), id);
         closers.push(client::close);
         return client;
-    }
-
-    /** Topic filters that HiveMQ has stored for the client; of the edge that was started last. */
-    static Set<String> stored(String client) {
-        return Services.subscriptionStore().getSubscriptions(client).join().stream()
-                .map(TopicSubscription::getTopicFilter)
-                .collect(Collectors.toSet());
-    }
-
-    /**
-     * Ends the session of a client that has sent its DISCONNECT, as an administrator would. Waits until HiveMQ has stored
-     * the disconnect, which would bring back a session that was ended before.
-     */
-    static void endSessionOnceOffline(String client) {
-        ClientService clients = Services.clientService();
-        await().until(() -> !clients.getSession(client).join().orElseThrow().isConnected());
-        clients.invalidateSession(client).join();
     }
 
     /** A descriptor of entities near a reference. */

@@ -86,6 +86,8 @@ class DeviceRulesIT {
                 kafka.bootstrapServers(),
                 "topics.prefix",
                 kafka.prefix(),
+                "topics.partitions",
+                "2",
                 "mqtt.port",
                 "0",
                 "security.file",

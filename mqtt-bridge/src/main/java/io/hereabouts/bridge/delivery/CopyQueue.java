@@ -15,10 +15,10 @@ final class CopyQueue {
 
     static final int PAGE_SIZE = 512;
 
-    /** Copies that may keep their payloads: enough for a burst, few enough for a cursor. */
+    /** How many copies may keep their payloads. The number absorbs a burst, and still fits into a cursor. */
     private static final int MAX_FRONT = 16 * PAGE_SIZE;
 
-    /** The memory of a copy that is an object. */
+    /** The bytes of memory that a copy takes outside of a page. */
     static final int COPY_BYTES = 160;
 
     private final String client;
@@ -29,11 +29,14 @@ final class CopyQueue {
     private long pageBytes;
     private int size;
 
+    /** How many copies have left at the head, less those that were inserted there. */
+    long headIndex;
+
     CopyQueue(String client) {
         this.client = client;
     }
 
-    /** Fills an empty queue with what was stored. */
+    /** Fills an empty queue with stored copies. */
     void restore(List<Copy> first, long numberOfFirstPage, List<Page> middle, List<Copy> last) {
         front.addAll(first);
         firstPage = numberOfFirstPage;
@@ -84,14 +87,42 @@ final class CopyQueue {
     /** Removes the copy that {@link #peek} has returned. */
     Copy remove() {
         size--;
+        headIndex++;
         return front.remove();
+    }
+
+    /** Empties the queue, and returns its copies in order, in a new list. */
+    List<Page> removeAll() {
+        List<Page> removed = new ArrayList<>(pages);
+        if (size > 0) {
+            removed.add(0, Page.of(front));
+            removed.add(Page.of(back));
+        }
+        firstPage += pages.size();
+        front.clear();
+        pages.clear();
+        back.clear();
+        pageBytes = 0;
+        size = 0;
+        return removed;
+    }
+
+    /** Whether a page has to be decoded after the next copy. */
+    boolean isAtEndOfPage() {
+        return front.size() == 1 && !pages.isEmpty();
+    }
+
+    void addFirst(Copy copy) {
+        size++;
+        headIndex--;
+        front.addFirst(copy);
     }
 
     int size() {
         return size;
     }
 
-    /** About how much memory it takes, without payloads. */
+    /** Estimates the memory of the queue in bytes, without payloads. */
     long bytes() {
         return pageBytes + (long) COPY_BYTES * (front.size() + back.size());
     }

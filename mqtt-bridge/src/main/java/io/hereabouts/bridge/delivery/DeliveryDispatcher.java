@@ -3,23 +3,25 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds the outboxes of an edge's sessions from its deliveries: deduplicates them and fans them out. Never waits for a
- * client. Has no I/O; time is an argument in milliseconds since 1970. Owned by the edge's thread.
+ * client. Has no I/O; time is an argument in milliseconds since 1970. Owned by the edge loop.
  */
 public final class DeliveryDispatcher {
 
     /**
-     * Where the edge's consumer begins.
+     * The position at which the edge's consumer begins.
      *
-     * @param endOffset where the log ended then; only sessions of an earlier run get what is before it
+     * @param endOffset the end of the log when the edge started; only restored sessions get earlier records
      */
     public record Start(LogPosition position, long endOffset) {}
 
@@ -51,7 +53,7 @@ public final class DeliveryDispatcher {
         this.position = start.position();
     }
 
-    /** All records before it have been dispatched. Thread-safe. */
+    /** The position before which all records have been dispatched. Thread-safe. */
     public LogPosition position() {
         return position;
     }
@@ -86,12 +88,15 @@ public final class DeliveryDispatcher {
         }
         boolean isOfThisRun = routed.ref().offset() >= startOffset;
         List<Long> handles = delivery.getHandles();
+        Predicate<Subscription> included = subscription -> true;
         for (DeliveryInterceptor interceptor : interceptors) {
+            Predicate<Subscription> restriction = interceptor.restrict(routed, now);
+            included = restriction == null ? included : included.and(restriction);
             handles = interceptor.intercept(
                     routed, handles, isOfThisRun && routed.message().hops() == 0, now);
         }
         List<Detected> events = outboxes.fanOut.detect(handles, routed, client -> isNext(outboxes.of(client), routed));
-        List<Recipient> recipients = outboxes.fanOut.expand(handles, routed.message(), client -> true, events);
+        List<Recipient> recipients = outboxes.fanOut.expand(handles, routed.message(), included, events);
         if (recipients.isEmpty() && handles.size() == delivery.getHandles().size()) {
             outboxes.metrics.ignored("no_subscription");
         }
@@ -101,7 +106,7 @@ public final class DeliveryDispatcher {
                 continue;
             }
             if (recipient.qos() == 0 && (!isOfThisRun || mayBeIncomplete(outbox, recipient, routed))) {
-                // at most once: an earlier run may have delivered it, or the catch-up may deliver it
+                // QoS 0 is delivered at most once, and an earlier run or the catch-up may deliver this copy too.
                 outboxes.dropped(recipient.client(), 0, DropReason.OFFLINE);
             } else {
                 outboxes.offer(outbox, recipient, routed.ref(), routed.message(), now);
@@ -144,7 +149,10 @@ public final class DeliveryDispatcher {
     /** Kafka has deleted records before they were read; the consumer goes on at this offset. */
     void gap(long offset) {
         outboxes.metrics.dropped(DropReason.RETENTION, 1);
-        if (offset < position.offset()) {
+        boolean wasRecreated = offset < position.offset();
+        outboxes.reportGap(outbox -> (wasRecreated || outbox.progress.offset < offset)
+                && subscriptions.table().countOf(outbox.client) > 0);
+        if (wasRecreated) {
             startOffset = 0;
             outboxes.rewind(position.edge());
         }
@@ -156,12 +164,17 @@ public final class DeliveryDispatcher {
         catchUp.advance();
     }
 
-    /** The lowest offset of the edge's deliveries that a session needs although its cursor names another edge. */
+    /**
+     * The lowest offset of the edge's deliveries that is needed although no stored cursor says so. A session that ends
+     * with its connection has no cursor, and the cursor of a session that is moving here names another edge.
+     */
     public long lowestNeeded() {
-        return catchUp.lowestNeeded();
+        return Math.min(
+                catchUp.lowestNeeded(),
+                outboxes.lowestUnstoredOffsetIn(logs.of(position.edge()).topic()));
     }
 
-    /** The outbox of a new session. */
+    /** Creates the outbox of a new session. */
     public Outbox open(String client) {
         long from = Math.max(startOffset, position.offset());
         Outbox outbox = new Outbox(client, new Progress(position.edge(), from, null), outboxes);
@@ -185,15 +198,15 @@ public final class DeliveryDispatcher {
         catchUp.add(outbox);
     }
 
-    /** What is to be stored of an outbox; see {@link StoredOutbox#of}. */
+    /** Encodes an outbox for storage; see {@link StoredOutbox#of}. */
     public StoredOutbox encode(Outbox outbox, boolean lagging) {
         return StoredOutbox.of(outbox, position, lagging, logs);
     }
 
     /**
-     * Forgets the outbox of a session that goes on at another edge.
+     * Forgets the outbox of a session that continues at another edge.
      *
-     * @return gives its shared copies to other members, in case that edge has not got them
+     * @return a task that gives the shared copies to other members; run it if the other edge has not got these copies
      */
     public Runnable remove(Outbox outbox) {
         catchUp.remove(outbox);

@@ -1,10 +1,11 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.subscription.Subscription;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A feature that sees each new delivery before its fan-out. Called on the edge's thread, in the order of their list.
- */
+/** Sees each new delivery before its fan-out. Interceptors are called on the edge loop, in the order of their list. */
 public interface DeliveryInterceptor {
 
     /**
@@ -15,4 +16,9 @@ public interface DeliveryInterceptor {
      * @param now milliseconds since 1970
      */
     List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now);
+
+    /** Returns a test for the subscriptions that may receive the delivery, or null if all may. */
+    default @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
+        return null;
+    }
 }

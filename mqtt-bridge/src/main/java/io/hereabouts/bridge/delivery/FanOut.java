@@ -25,15 +25,18 @@ import java.util.function.Predicate;
 /**
  * Finds the clients that get a publication, from the neighborhoods and regions that it matched: one copy for each
  * client, however many of its subscriptions match. The cost is in proportion to the candidates: the subscriptions near
- * its location or, if those are fewer, the clients near its geofence. Owned by the edge's thread.
+ * its location or, if those are fewer, the clients near its geofence. Owned by the edge loop.
  */
 public final class FanOut {
 
-    /** Up to so many subscriptions are tested without asking where clients are. */
+    /** Up to this many subscriptions are tested one by one, without the index of client locations. */
     private static final int FEW = 32;
 
     final Events events;
     final SessionTable sessions;
+
+    /** The clients whose sessions treat publications of QoS 0 as if they had QoS 1. */
+    private final Set<String> upgrading = new HashSet<>();
 
     private final SubscriptionTable table;
     private final EdgeMetrics metrics;
@@ -50,11 +53,11 @@ public final class FanOut {
     }
 
     /**
-     * The copies, without events. Of a group that shares a subscription, one member gets a copy, besides any
-     * other copy that it gets (MQTT 5.0 §4.8.2). {@link Rendezvous} chooses the member by the entity, or by the
-     * publication if it has none, among those that are connected if there are any.
+     * Returns the recipients of a message, without detecting events. One member of each shared subscription gets a
+     * copy, in addition to its own copies (MQTT 5.0 §4.8.2). {@link Rendezvous} chooses that member by the entity, or
+     * else by the publication id, and prefers connected members.
      *
-     * @param handles of the neighborhoods and groups that routers have matched
+     * @param handles the neighborhoods and groups that routers have matched
      */
     public List<Recipient> expand(List<Long> handles, Message message) {
         return expand(handles, message, client -> true, List.of());
@@ -67,26 +70,28 @@ public final class FanOut {
                 .toList();
     }
 
-    /** The same for some clients only, and with events. */
-    List<Recipient> expand(List<Long> handles, Message message, Predicate<String> clients, List<Detected> detected) {
+    /** Returns the recipients among some subscriptions, including the recipients of the detected events. */
+    List<Recipient> expand(
+            List<Long> handles, Message message, Predicate<Subscription> included, List<Detected> detected) {
         Publication publication = message.publication();
         List<Subscription> unshared = new ArrayList<>();
         List<Recipient> recipients = new ArrayList<>();
         for (long handle : handles) {
             List<Subscription> members = new ArrayList<>(0);
             forEachCandidate(handle, message, subscription -> {
-                if (clients.test(subscription.client()) && matches(subscription, message)) {
+                if (included.test(subscription) && matches(subscription, message)) {
                     (subscription.isShared() ? members : unshared).add(subscription);
                 }
             });
             if (!members.isEmpty()) {
-                recipients.add(Recipients.of(ofChosenMember(members, message), publication.getQos()));
+                List<Subscription> chosen = ofChosenMember(members, message);
+                recipients.add(Recipients.of(chosen, qosFor(chosen.get(0).client(), message)));
             }
         }
         Map<String, Recipients> overlapping = new LinkedHashMap<>();
         for (Subscription subscription : unshared) {
             if ((unshared.size() == 1 && detected.isEmpty()) || table.countOf(subscription.client()) == 1) {
-                recipients.add(Recipients.of(subscription, publication.getQos()));
+                recipients.add(Recipients.of(subscription, qosFor(subscription.client(), message)));
             } else {
                 overlapping
                         .computeIfAbsent(subscription.client(), client -> new Recipients())
@@ -101,14 +106,27 @@ public final class FanOut {
                         .detected(event);
             }
         }
-        overlapping.values().forEach(ofClient -> ofClient.addTo(recipients, publication.getQos()));
+        overlapping.forEach((client, matches) -> matches.addTo(recipients, qosFor(client, message)));
         return recipients;
     }
 
+    void setUpgradesQos(String client, boolean upgrades) {
+        if (upgrades) {
+            upgrading.add(client);
+        } else {
+            upgrading.remove(client);
+        }
+    }
+
+    private int qosFor(String client, Message message) {
+        int published = message.publication().getQos();
+        return published == 0 && upgrading.contains(client) ? 1 : published;
+    }
+
     /**
-     * Advances the event state of sessions by a delivery, and returns its events.
+     * Advances the event state of sessions by a delivery, and returns the resulting events.
      *
-     * @param isNew whether a client's session has not had it
+     * @param isNew whether the delivery is new to a client's session
      */
     List<Detected> detect(List<Long> handles, Routed routed, Predicate<String> isNew) {
         Message message = routed.message();
@@ -148,7 +166,7 @@ public final class FanOut {
         metrics.candidates(count[0]);
     }
 
-    /** Routers have decided on the neighborhood, since only subscriptions with one of their handles are tested. */
+    /** The neighborhood needs no test here, because all candidates have a handle that a router has matched. */
     private boolean matches(Subscription subscription, Message message) {
         return subscription.constraint().detection() == null
                 && !isLocal(subscription, message.publication())
@@ -172,7 +190,7 @@ public final class FanOut {
     /** The recipient of a retained publication in the subscription's neighborhood; empty if it does not match. */
     public Optional<Recipient> retained(Subscription subscription, Message message) {
         return !subscription.constraint().isSuspended() && matches(subscription, message)
-                ? Optional.of(Recipients.of(subscription, message.publication().getQos(), RetainFlag.RETAINED))
+                ? Optional.of(Recipients.of(subscription, qosFor(subscription.client(), message), RetainFlag.RETAINED))
                 : Optional.empty();
     }
 

@@ -25,13 +25,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The outboxes of an edge's sessions, and what they share: memory, the loader, and the counting of outcomes. Has no
- * I/O. Owned by the edge's thread.
+ * I/O. Owned by the edge loop.
  */
 public final class Outboxes {
 
@@ -50,16 +52,19 @@ public final class Outboxes {
      */
     public record Drop(DropReason reason, int qos, long at) {}
 
-    /** Finds another receiver for what a member of a shared subscription did not get. */
+    /** Finds another member of a shared subscription for a message that the chosen member did not get. */
     public interface Reassigner {
         /**
-         * Passes the message on.
+         * Passes the message to another member.
          *
-         * @param here is given another member at this edge, if there is one
-         * @return completes when another edge has it or it is dropped; at once for a member here
+         * @param here receives the new recipient, if that member is at this edge
+         * @return completes at once for a member at this edge; otherwise when the message is rerouted or dropped
          */
         CompletableFuture<Void> reassign(Recipient left, Message message, Consumer<Recipient> here, long now);
     }
+
+    /** A page of an ended session that has copies for other members of shared subscriptions. */
+    private record OrphanedPage(String client, Page page) {}
 
     final EdgeConfig.Queues limits;
     final long retentionMillis;
@@ -69,14 +74,16 @@ public final class Outboxes {
     final UserPropertyNames names;
     final SharedBudget payloads;
     final SharedBudget queues;
+    final LongestQueues longestQueues = new LongestQueues();
     int round;
 
     private final MessageLoader loader;
     private final Reassigner shared;
     private final Map<String, Outbox> byClient = new HashMap<>();
-    private final Set<String> unlisted = new HashSet<>();
+    final Set<String> needingCursor = new HashSet<>();
     private final List<Outbox> unflushed = new ArrayList<>();
     private final Deque<Copy> orphans = new ArrayDeque<>();
+    private final Deque<OrphanedPage> orphanedPages = new ArrayDeque<>();
     private final LastDrops drops = new LastDrops();
     private final DropLog log = new DropLog();
     private boolean reassigning;
@@ -107,6 +114,7 @@ public final class Outboxes {
     void add(Outbox outbox) {
         byClient.put(outbox.client, outbox);
         outbox.user = fanOut.sessions.userOf(outbox.client);
+        fanOut.setUpgradesQos(outbox.client, outbox.upgradesQos);
         outbox.account();
     }
 
@@ -146,9 +154,9 @@ public final class Outboxes {
 
     void offer(Outbox outbox, Recipient recipient, RecordRef ref, Message message, long now) {
         if (!recipient.isReproducible() && recipient.qos() > 0) {
-            unlisted.add(outbox.client);
+            needingCursor.add(outbox.client);
         }
-        // a checkpoint of this edge does not keep the log of another, so such a copy makes the outbox lag
+        // This edge's checkpoint does not cover a copy from catching up, so such a copy must make the outbox lag.
         outbox.offer(new Copy(ref, recipient, outbox.isCatchingUp() ? Copy.RESTORED : round), message, now);
     }
 
@@ -157,6 +165,16 @@ public final class Outboxes {
         byClient.values().stream()
                 .filter(outbox -> outbox.progress.edge.equals(edge))
                 .forEach(outbox -> outbox.progress.offset = 0);
+    }
+
+    /**
+     * Tells subscribers that Kafka has deleted deliveries before the edge read them. Their recipients are unknown, so
+     * the gap counts as one lost message for each session. {@link CatchUp} does the same for the sessions it reads for.
+     */
+    void reportGap(Predicate<Outbox> isAffected) {
+        byClient.values().stream()
+                .filter(outbox -> !outbox.isCatchingUp() && isAffected.test(outbox))
+                .forEach(outbox -> outbox.lost++);
     }
 
     void flushLater(Outbox outbox) {
@@ -175,28 +193,22 @@ public final class Outboxes {
     }
 
     /**
-     * The clients that were offered a copy since the last call which only their cursor can keep: a retained one, or one
-     * of a shared subscription.
+     * Returns the clients whose cursor must be written with the next commit, and forgets them. These clients were
+     * offered a retained or a shared copy, which a restored session could not find again in the deliveries.
      */
-    public List<String> takeUnlisted() {
-        List<String> clients = List.copyOf(unlisted);
-        unlisted.clear();
+    public List<String> takeClientsNeedingCursor() {
+        List<String> clients = List.copyOf(needingCursor);
+        needingCursor.clear();
         return clients;
     }
 
     /** See {@link DeliveryDispatcher#remove}. */
     Runnable remove(Outbox outbox) {
-        byClient.remove(outbox.client, outbox);
-        List<Copy> shared = new ArrayList<>(0);
-        outbox.clear(copy -> {
-            if (isReassignable(copy)) {
-                shared.add(copy);
-            }
-        });
-        return () -> {
-            shared.forEach(this::orphan);
-            reassign();
-        };
+        forget(outbox);
+        String client = outbox.client;
+        List<Page> pages = outbox.clear(sent -> {});
+        pages.removeIf(page -> !page.hasSharedCopies());
+        return () -> orphan(client, pages);
     }
 
     /**
@@ -204,20 +216,51 @@ public final class Outboxes {
      * group, except those of QoS 2 that it was sent (MQTT 5.0 §4.8.2).
      */
     void end(Outbox outbox) {
-        byClient.remove(outbox.client, outbox);
-        outbox.clear(copy -> {
-            if (isReassignable(copy)) {
-                orphan(copy);
-            } else if (copy.state != Copy.State.RECEIVED) {
-                dropped(copy, DropReason.SESSION_ENDED);
+        forget(outbox);
+        List<Page> pages = outbox.clear(sent -> {
+            if (sent.state != Copy.State.RECEIVED) {
+                dropped(sent, DropReason.SESSION_ENDED);
             }
         });
-        reassign();
+        droppedAtEnd(
+                outbox.client, 1, pages.stream().mapToInt(Page::unsharedQos1).sum());
+        droppedAtEnd(
+                outbox.client, 2, pages.stream().mapToInt(Page::unsharedQos2).sum());
+        pages.removeIf(page -> !page.hasSharedCopies());
+        orphan(outbox.client, pages);
     }
 
-    private static boolean isReassignable(Copy copy) {
-        boolean wasSent = copy.state == Copy.State.SENT || copy.state == Copy.State.RECEIVED;
-        return copy.recipient.group() != null && !(wasSent && copy.recipient.qos() == 2);
+    private void forget(Outbox outbox) {
+        if (byClient.remove(outbox.client, outbox)) {
+            fanOut.setUpgradesQos(outbox.client, false);
+        }
+    }
+
+    private void droppedAtEnd(String client, int qos, int count) {
+        if (count > 0) {
+            drops.dropped(client, new Drop(DropReason.SESSION_ENDED, qos, clock.millis()));
+            metrics.dropped(DropReason.SESSION_ENDED, qos, count);
+        }
+    }
+
+    /** Whether a copy waits for another member. Decodes the next page when it is needed. */
+    private boolean hasOrphan() {
+        if (orphans.isEmpty() && !orphanedPages.isEmpty()) {
+            OrphanedPage next = orphanedPages.remove();
+            queues.add(null, -next.page.framed().length);
+            next.page.copies(next.client).stream()
+                    .filter(copy -> copy.recipient.group() != null)
+                    .forEach(this::orphan);
+        }
+        return !orphans.isEmpty();
+    }
+
+    private void orphan(String client, List<Page> pages) {
+        for (Page page : pages) {
+            orphanedPages.add(new OrphanedPage(client, page));
+            queues.add(null, page.framed().length);
+        }
+        reassign();
     }
 
     private void orphan(Copy copy) {
@@ -225,15 +268,15 @@ public final class Outboxes {
         queues.add(null, CopyQueue.COPY_BYTES);
     }
 
-    /** A batch at a time, since their payloads have to be loaded. */
+    /** Passes orphaned copies to other members. Their payloads have to be loaded, so only one batch is under way. */
     private void reassign() {
-        if (reassigning || orphans.isEmpty()) {
+        if (reassigning || !hasOrphan()) {
             return;
         }
         reassigning = true;
         List<Copy> next = new ArrayList<>();
         for (long bytes = 0;
-                !orphans.isEmpty() && bytes < (4L << 20);
+                hasOrphan() && bytes < (4L << 20);
                 bytes += next.get(next.size() - 1).ref.loadedBytes()) {
             next.add(orphans.remove());
             queues.add(null, -CopyQueue.COPY_BYTES);
@@ -243,7 +286,7 @@ public final class Outboxes {
                 next,
                 (copy, message) -> message.ifPresentOrElse(
                         found -> passed.add(reassign(copy, found, clock.millis())),
-                        () -> dropped(copy, DropReason.RETENTION)),
+                        () -> metrics.dropped(DropReason.RETENTION, copy.recipient.qos())),
                 () -> {
                     flush();
                     EdgeLoop.watch(CompletableFuture.allOf(passed.toArray(CompletableFuture<?>[]::new))
@@ -259,12 +302,24 @@ public final class Outboxes {
         return shared.reassign(copy.recipient, message, member -> offer(member, copy.ref, message, now), now);
     }
 
+    /** The lowest offset of a Kafka topic that is needed by a copy which no cursor lists. Linear in the sessions. */
+    long lowestUnstoredOffsetIn(String topic) {
+        return LongStream.concat(
+                        byClient.values().stream()
+                                .filter(outbox -> outbox.isTransient() && !outbox.isEmpty())
+                                .mapToLong(outbox -> outbox.lowestOffsetIn(topic)),
+                        orphanedPages.stream()
+                                .mapToLong(each -> each.page.needs().getOrDefault(topic, Long.MAX_VALUE)))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Whether copies of ended sessions are on their way to other members. */
     public boolean isReassigning() {
         return reassigning;
     }
 
-    /** Loads the messages of the copies, then passes each on, in order; it is empty if the log does not have it. */
+    /** Loads the messages of the copies and passes them on in order. A message is empty if the log no longer has it. */
     void load(List<Copy> copies, BiConsumer<Copy, Optional<Message>> each, Runnable done) {
         var messages = loader.load(copies.stream().map(copy -> copy.ref).toList());
         EdgeLoop.watch(CompletableFuture.allOf(messages.toArray(CompletableFuture<?>[]::new))
@@ -276,7 +331,7 @@ public final class Outboxes {
                 }));
     }
 
-    /** Measures the latency, but not of replayed publications, which no edge received, nor of retained ones. */
+    /** Records the latency of a packet. Replayed and retained publications have no meaningful latency. */
     void sent(Outbound.Publish packet, long now) {
         Publication publication = packet.message().publication();
         if (packet.duplicate()) {
@@ -291,7 +346,7 @@ public final class Outboxes {
 
     void dropped(Copy copy, DropReason reason) {
         if (reason == DropReason.OUTSIDE_GEOFENCE && copy.recipient.group() != null) {
-            // another member may be inside
+            // Another member may be inside the geofence.
             orphan(copy);
             reassign();
         } else {
@@ -303,19 +358,28 @@ public final class Outboxes {
         drops.dropped(client, new Drop(reason, qos, clock.millis()));
         switch (reason) {
             case CLIENT_QUEUE_FULL ->
-                discarded(client, qos, reason, "its queue is full; see edge.queue-messages and edge.queue-bytes");
+                discarded(
+                        client,
+                        qos,
+                        reason,
+                        "its queue is full; see edge.buffer-bytes, edge.queue-bytes and edge.queue-messages");
             case PACKET_TOO_LARGE -> discarded(client, qos, reason, "they exceed the client's Maximum Packet Size");
             case RETENTION -> discarded(client, qos, reason, "Kafka has deleted them; see topics.retention");
             default -> metrics.dropped(reason, qos);
         }
     }
 
+    /** Counts and logs a drop that neither publisher nor subscriber has asked for, and lets the session report it. */
     private void discarded(String client, int qos, DropReason reason, String cause) {
+        Outbox outbox = byClient.get(client);
+        if (outbox != null) {
+            outbox.lost++;
+        }
         metrics.dropped(reason, qos);
         log.dropped(client, reason, cause, clock.millis());
     }
 
-    /** Disconnects a client that does not keep up, if that is configured. Its session stays, with what waits in it. */
+    /** Disconnects a client that does not keep up, if that is configured. The session and its queue remain. */
     void slow(Link link) {
         if (limits.disconnectsSlow()) {
             metrics.refused("connection", "slow");

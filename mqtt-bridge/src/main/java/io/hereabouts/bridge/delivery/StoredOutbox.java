@@ -14,17 +14,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link Outbox} as Kafka has it.
+ * The stored form of an {@link Outbox}.
  *
- * @param pages the framed {@link QueuePage}s by their numbers; the same array as long as a page exists
+ * @param pages the framed {@link QueuePage}s by their numbers; a page keeps its array, so comparing it is cheap
  */
 public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
 
     /**
-     * What is to be stored of an outbox. Linear in the pages, and in the copies that are not in one.
+     * Encodes an outbox. Only the two ends of the queue are encoded again; each page in between costs constant time.
      *
-     * @param consumed where the edge's consumer stands
-     * @param lagging false only if the outbox {@linkplain Outbox#isLagging is not}, and is stored again before it is
+     * @param consumed the position of the edge's consumer
+     * @param lagging may be false only if the outbox is not {@linkplain Outbox#isLagging lagging}; the caller must then
+     *     store the outbox again when it begins to lag
      */
     public static StoredOutbox of(Outbox outbox, LogPosition consumed, boolean lagging, DeliveryLog log) {
         CopyQueue waiting = outbox.waiting;
@@ -52,7 +53,9 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                         waiting.firstPage(),
                         pages.size(),
                         ByteBuffer.wrap(back.framed()),
-                        needs),
+                        needs,
+                        outbox.lost,
+                        outbox.upgradesQos),
                 pages);
     }
 
@@ -90,19 +93,22 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                 0L,
                 0,
                 ByteBuffer.wrap(Page.of(List.of()).framed()),
-                Map.of());
+                Map.of(),
+                outbox.lost,
+                outbox.upgradesQos);
     }
 
     /** An empty queue at an offset of an edge's deliveries. */
     public static StoredQueue emptyAt(EdgeId edge, long offset) {
         ByteBuffer none = ByteBuffer.wrap(Page.of(List.of()).framed());
-        return new StoredQueue(edge.value(), offset, List.of(), true, List.of(), none, 0L, 0, none, Map.of());
+        return new StoredQueue(
+                edge.value(), offset, List.of(), true, List.of(), none, 0L, 0, none, Map.of(), 0L, false);
     }
 
     /**
-     * The outbox again, which has to catch up.
+     * Decodes the outbox, which then has to catch up.
      *
-     * @param acknowledged the last checkpoint of the edge that has stored it; null if there is none
+     * @param acknowledged the last checkpoint of the edge that has stored the outbox; null if there is none
      */
     Outbox restore(String client, @Nullable LogPosition acknowledged, Outboxes all) throws UndecodableException {
         EdgeId edge = EdgeId.of(queue.getEdge());
@@ -111,9 +117,12 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
             Progress progress = new Progress(edge, acknowledged.offset(), seen.merged(acknowledged.watermarks()));
             Outbox empty = new Outbox(client, progress, all);
             empty.waiting.restore(List.of(), queue.getFirstPage() + queue.getPages(), List.of(), List.of());
+            empty.upgradesQos = queue.getUpgradesQos();
             return empty;
         }
         Outbox outbox = new Outbox(client, new Progress(edge, queue.getOffset(), seen), all);
+        outbox.upgradesQos = queue.getUpgradesQos();
+        outbox.lost = queue.getLost();
         List<Copy> front = Page.decode(client, queue.getFront());
         int inFlight = Math.min(front.size(), queue.getPacketIds().size());
         for (int i = 0; i < inFlight; i++) {

@@ -16,16 +16,14 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A publication that is retained for its topic name and entity. Kept as bytes, which take the least memory. Immutable.
- */
-final class Retained {
+/** A retained message of an ordinary edge. It stays encoded, because that takes the least memory. Immutable. */
+final class Retained extends RetainedMessage {
 
     /** About how much memory the objects around a publication take. */
     private static final int OVERHEAD_BYTES = 320;
 
     private final RetainedKey key;
-    private final SourcePosition position;
+    private final RetainedVersion version;
     private final byte[] framed;
     private final RecordRef ref;
     private final @Nullable Location location;
@@ -34,7 +32,7 @@ final class Retained {
 
     private Retained(
             RetainedKey key,
-            SourcePosition position,
+            RetainedVersion version,
             byte[] framed,
             RecordRef ref,
             Message message,
@@ -44,13 +42,13 @@ final class Retained {
         this.geofenceCharacters =
                 Objects.toString(message.publication().getGeofence(), "").length();
         this.key = key;
-        this.position = position;
+        this.version = version;
         this.framed = framed;
         this.ref = ref;
     }
 
-    /** What a record of {@code retained} says; its value is not to be changed afterwards. */
-    public static Retained of(RetainedKey key, SourcePosition position, ConsumerRecord<byte[], byte[]> record)
+    /** Validates a record of {@code retained}. The caller must not change its value afterwards. */
+    public static Retained of(RetainedKey key, RetainedVersion version, ConsumerRecord<byte[], byte[]> record)
             throws UndecodableException {
         Message message = Message.of(key.entity(), Framing.decode(record.value(), Publication.class), 0);
         Publication publication = message.publication();
@@ -59,17 +57,17 @@ final class Retained {
         }
         TopicPartition log = new TopicPartition(record.topic(), record.partition());
         String user = UserHeader.read(record.headers());
-        return new Retained(key, position, record.value(), RecordRef.of(log, record, publication), message, user);
+        return new Retained(key, version, record.value(), RecordRef.of(log, record, publication), message, user);
     }
 
-    /** The user who published it; null if it was written without a security file, or not by an edge. */
+    /** The publishing user; null without a security file, or if no edge has written the record. */
     @Nullable
     String user() {
         return user;
     }
 
-    /** Where its record is. */
-    RecordRef ref() {
+    @Override
+    protected RecordRef ref() {
         return ref;
     }
 
@@ -87,12 +85,13 @@ final class Retained {
         return location;
     }
 
-    /** The length of the message's geofence, which {@link #message} has to parse; 0 if there is none. */
+    @Override
     int geofenceCharacters() {
         return geofenceCharacters;
     }
 
     /** False if the geofence cannot cover the publication. Makes no expensive test, because no client is charged. */
+    @Override
     boolean mayBeIn(@Nullable Geofence geofence) {
         Location at = location;
         if (at != null && geofence instanceof Area area) {
@@ -107,9 +106,13 @@ final class Retained {
         return key;
     }
 
-    /** Where it is among all publications. */
+    /** The position in the Kafka topic {@code publications}. */
     public SourcePosition position() {
-        return position;
+        return version.position();
+    }
+
+    RetainedVersion version() {
+        return version;
     }
 
     /** Milliseconds since 1970, or {@link Long#MAX_VALUE}. */
@@ -117,12 +120,12 @@ final class Retained {
         return ref.expiresAt();
     }
 
-    /** As it is in Kafka; not to be changed. */
+    /** The value of the Kafka record. The caller must not change it. */
     public byte[] framed() {
         return framed;
     }
 
-    /** Decodes it. */
+    @Override
     public Message message() {
         try {
             return Message.of(key.entity(), Framing.decode(framed, Publication.class), 0);
@@ -133,6 +136,6 @@ final class Retained {
 
     @Override
     public String toString() {
-        return key.topic() + " about " + key.entity() + " at " + position;
+        return key.topic() + " about " + key.entity() + " at " + position();
     }
 }

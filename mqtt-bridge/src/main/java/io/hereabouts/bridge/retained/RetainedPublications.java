@@ -7,20 +7,21 @@ import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.schemas.kafka.Generations;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Retains the last publication of each topic name and entity, and delivers it to new subscriptions and to those whose
- * neighborhood the entity enters. Owned by the edge's thread once started.
+ * neighborhood the entity enters. Owned by the edge loop once started.
  */
-public final class RetainedPublications implements SubscriptionListener, DeliveryInterceptor {
+public final class RetainedPublications implements RetainedSource, DeliveryInterceptor {
 
     private final EdgeRuntime runtime;
     private final Supplier<Generations> generations;
@@ -28,7 +29,7 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
     private final RetainedReader reader;
     private final RetainedDeliveries deliveries;
 
-    /** Returns when all that is retained has been read. */
+    /** Blocks until the Kafka topic {@code retained} has been read to its end. */
     public RetainedPublications(
             EdgeRuntime runtime,
             PublicationWriter publications,
@@ -40,8 +41,10 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
         this.generations = generations;
         this.writer = new RetainedWriter(publications, runtime.config().topics().retained(), table, runtime.clock());
         this.reader = RetainedReader.load(runtime, table, writer, generations);
-        this.deliveries = new RetainedDeliveries(subscriptions.table(), table, outboxes, reader);
-        runtime.every(EdgeRuntime.SWEEP, () -> deliveries.sweep(subscriptions.neighborhoods()));
+        this.deliveries = new RetainedDeliveries(
+                subscriptions.table(), table, outboxes, runtime.loop(), runtime.clock(), reader::submit);
+        runtime.every(EdgeRuntime.SWEEP, deliveries::sweep);
+        runtime.every(EdgeRuntime.SWEEP, () -> reader.follow(subscriptions.neighborhoods()));
         runtime.gauge("hereabouts.edge.retained", table::size);
         runtime.gauge("hereabouts.edge.retained.bytes", table::bytes);
     }
@@ -52,18 +55,22 @@ public final class RetainedPublications implements SubscriptionListener, Deliver
     }
 
     /**
-     * Follows the Kafka topic. A retained publication is delivered only when all that was routed before it has been.
+     * Starts the reader thread.
+     *
+     * @param dispatched how far the edge has dispatched its deliveries; called on the reader thread
      */
     public void start(Supplier<LogPosition> dispatched) {
         reader.start(new RoutingWatermark(runtime, dispatched, generations.get()), deliveries);
     }
 
     @Override
-    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
-        // a shared subscription is sent nothing that is retained (MQTT 5.0 §3.3.1.3)
-        if (subscription.isRouted() && !subscription.isShared()) {
-            deliveries.subscribed(subscription, replaced, afterSuback);
-        }
+    public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
+        return deliveries.lookUp(granted);
+    }
+
+    @Override
+    public @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
+        return deliveries.restrict(routed.position(), now);
     }
 
     @Override

@@ -1,8 +1,9 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.runtime.SharedBudget;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -13,50 +14,47 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last retained publication of each topic name and entity. Last by the order of {@code publications}: when two
- * edges write under one key, {@code retained} may have them the other way round, and what comes late but is older is
- * not taken. Modified and iterated by one thread, which reads the Kafka topic; any thread may ask whether the limit is
- * reached and what a key has.
+ * The newest retained message of each topic name and entity, as {@link RetainedVersion} defines it. Owned by the
+ * reader thread, except for the methods that are marked as thread-safe.
  */
 final class RetainedTable {
 
-    /** What a record meant for the table. */
+    /** The effect of a record on the table. */
     public enum Change {
-        /** It is what is retained from now on. */
+        /** The record is the newest of its key. */
         APPLIED,
-        /** It is there already. */
+        /** The table already has this version. */
         SAME,
-        /** There is a newer one, which should stand in Kafka, too. */
+        /** The table has a newer version, which must be written again to survive compaction. */
         OLDER
     }
 
-    /**
-     * Memory for clears. They are remembered so that an older publication that comes after one is known to be older.
-     */
+    /** The memory for remembered clears. They keep an older record that arrives late from restoring a value. */
     private static final long MAX_TOMBSTONE_BYTES = 16L << 20;
 
     private final SharedBudget memory;
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
+    private final RetainedIndex<Retained> byTopic = new RetainedIndex<>();
     private final Map<String, List<RetainedKey>> byEntity = new HashMap<>();
-    private final Map<RetainedKey, SourcePosition> tombstones = new LinkedHashMap<>();
+    private final Map<RetainedKey, RetainedVersion> tombstones = new LinkedHashMap<>();
     private long tombstoneBytes;
 
-    /** @param maxBytes of memory for new publications; those that Kafka has are loaded in any case */
+    /** @param maxBytes limits new messages only; messages that are already in Kafka are always loaded */
     RetainedTable(long maxBytes) {
         this.memory = new SharedBudget(maxBytes);
     }
 
-    /** Takes note of a retained publication. */
     public Change put(Retained next) {
         RetainedKey key = next.key();
-        Change change = compare(key, next.position());
+        Change change = compare(key, next.version());
         if (change == Change.APPLIED) {
             removeTombstone(key);
-            // in one step: a publisher must not take the update of a key for a new key
+            // The value is replaced atomically, so that a concurrent publisher is not charged for a new key.
             Retained before = all.put(key, next);
-            if (before == null) {
+            byTopic.put(key, next);
+            if (before == null && Keys.isEntity(key.entity())) {
                 byEntity.computeIfAbsent(key.entity(), e -> new ArrayList<>(1)).add(key);
-            } else {
+            } else if (before != null) {
                 memory.add(before.user(), -Retained.bytes(key, before.framed().length));
             }
             memory.add(next.user(), Retained.bytes(key, next.framed().length));
@@ -64,42 +62,37 @@ final class RetainedTable {
         return change;
     }
 
-    /** Takes note of a clear. */
-    public Change clear(RetainedKey key, SourcePosition position) {
-        Change change = compare(key, position);
+    public Change clear(RetainedKey key, RetainedVersion version) {
+        Change change = compare(key, version);
         if (change == Change.APPLIED) {
             remove(key);
-            addTombstone(key, position);
+            addTombstone(key, version);
         }
         return change;
     }
 
-    /**
-     * Removes what there is, whatever its position: for a tombstone without a position, which somebody may have written
-     * by hand.
-     */
+    /** Removes a key regardless of its version. An operator can cause this with a tombstone that has no headers. */
     public void forget(RetainedKey key) {
         remove(key);
         removeTombstone(key);
     }
 
-    /** Frees the memory of those that have expired. */
+    /** Removes the messages that have expired at this time, in milliseconds since 1970. */
     public void expire(long now) {
         for (Retained each : List.copyOf(all.values())) {
             if (each.expiresAt() <= now) {
                 remove(each.key());
-                addTombstone(each.key(), each.position());
+                addTombstone(each.key(), each.version());
             }
         }
     }
 
-    /** The position of what stands under a key, be it a publication or a clear; for the changing thread. */
-    public @Nullable SourcePosition position(RetainedKey key) {
+    /** The version of the key's message or clear; null if neither is known. */
+    public @Nullable RetainedVersion version(RetainedKey key) {
         Retained retained = all.get(key);
-        return retained == null ? tombstones.get(key) : retained.position();
+        return retained == null ? tombstones.get(key) : retained.version();
     }
 
-    /** All about an entity; for the changing thread. */
     public List<Retained> ofEntity(String entity) {
         List<Retained> ofEntity = new ArrayList<>(1);
         for (RetainedKey key : byEntity.getOrDefault(entity, List.of())) {
@@ -111,32 +104,27 @@ final class RetainedTable {
         return ofEntity;
     }
 
-    /** The entities that something is retained about; for the changing thread. */
-    public Iterable<String> entities() {
-        return byEntity.keySet();
+    /** See {@link RetainedIndex#matching}. */
+    List<Retained> matching(TopicFilter filter, int limit) {
+        return byTopic.matching(filter, limit);
     }
 
-    /** How many entities something is retained about; for the changing thread. */
-    public int entityCount() {
-        return byEntity.size();
-    }
-
-    /** What is retained; for any thread. */
+    /** Thread-safe. */
     public @Nullable Retained get(RetainedKey key) {
         return all.get(key);
     }
 
-    /** For any thread. */
+    /** Thread-safe. */
     public boolean isEmpty() {
         return all.isEmpty();
     }
 
-    /** How many there are; for any thread. */
+    /** Thread-safe. */
     public int size() {
         return all.size();
     }
 
-    /** The estimated memory of the retained publications, including writes in flight to Kafka. For any thread. */
+    /** The estimated memory of the retained publications, including writes in flight to Kafka. Thread-safe. */
     public long bytes() {
         return memory.used();
     }
@@ -147,7 +135,7 @@ final class RetainedTable {
 
     /**
      * By how many bytes the user's memory would grow with a record of this length under the key. Replacing another
-     * user's publication frees nothing for this user. For any thread.
+     * user's publication frees nothing for this user. Thread-safe.
      */
     long growth(@Nullable String user, RetainedKey key, int framed) {
         Retained before = all.get(key);
@@ -156,8 +144,8 @@ final class RetainedTable {
                 : Retained.bytes(key, framed);
     }
 
-    private void addTombstone(RetainedKey key, SourcePosition position) {
-        if (tombstones.put(key, position) == null) {
+    private void addTombstone(RetainedKey key, RetainedVersion version) {
+        if (tombstones.put(key, version) == null) {
             tombstoneBytes += Retained.bytes(key, 0);
         }
         Iterator<RetainedKey> eldest = tombstones.keySet().iterator();
@@ -173,15 +161,16 @@ final class RetainedTable {
         }
     }
 
-    private Change compare(RetainedKey key, SourcePosition next) {
-        SourcePosition before = position(key);
-        int order = before == null ? -1 : before.compareTo(next);
+    private Change compare(RetainedKey key, RetainedVersion next) {
+        RetainedVersion before = version(key);
+        int order = before == null ? -1 : before.compare(next, key);
         return order < 0 ? Change.APPLIED : order == 0 ? Change.SAME : Change.OLDER;
     }
 
     private void remove(RetainedKey key) {
         Retained before = all.remove(key);
         if (before != null) {
+            byTopic.remove(key);
             memory.add(before.user(), -Retained.bytes(key, before.framed().length));
             List<RetainedKey> ofEntity = byEntity.get(key.entity());
             if (ofEntity != null) {

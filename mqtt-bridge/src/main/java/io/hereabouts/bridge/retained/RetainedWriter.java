@@ -7,21 +7,21 @@ import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.Framing;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidOffsetException;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes publications that are to be retained: first to {@code publications}, because only then their position in the
- * order of all edges is known, then to {@code retained} with that position. They may be acknowledged when both records
- * are in Kafka. Thread-safe; never blocks.
+ * Writes publications with RETAIN: first to {@code publications}, which gives them a position, and then with that
+ * position to {@code retained}. A publication is acknowledged when Kafka has both records. Thread-safe; never blocks.
  */
 final class RetainedWriter implements Publishing.RetainedSink {
 
@@ -34,10 +34,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
     private final RetainedTable table;
     private final InstantSource clock;
 
-    /**
-     * @param topic {@code retained}
-     * @param table the publications that are retained
-     */
+    /** @param topic the name of the Kafka topic {@code retained} */
     RetainedWriter(PublicationWriter publications, String topic, RetainedTable table, InstantSource clock) {
         this.clock = clock;
         this.publications = publications;
@@ -63,14 +60,14 @@ final class RetainedWriter implements Publishing.RetainedSink {
         byte[] publication = Framing.encode(message);
         boolean clears = !message.getPayload().hasRemaining();
         RetainedKey key = new RetainedKey(message.getTopic(), entity);
-        // Kafka refuses a timestamp from the future, and the clock of a field edge may be wrong
+        // Kafka refuses a timestamp from the future, and the clock of a field edge may be wrong.
         long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
         return publications.write(user, qos, entity, publication, (sender, at, done) -> {
             if (at.offset() < 0) {
                 done.completeExceptionally(new InvalidOffsetException("Kafka returned no offset for the publication"));
                 return;
             }
-            sender.send(record(key, at, time, clears ? null : publication, user), (offset, failure) -> {
+            sender.send(record(key, at.headers(), time, clears ? null : publication, user), (offset, failure) -> {
                 if (failure == null) {
                     done.complete(null);
                 } else {
@@ -81,13 +78,14 @@ final class RetainedWriter implements Publishing.RetainedSink {
     }
 
     /**
-     * Writes again what stands under a key, because something older was written after it.
+     * Writes the newest version of a key again, because an older record follows it in Kafka.
      *
-     * @param last null if nothing is retained
+     * @param last null if the newest version is a clear
      */
-    void rewrite(RetainedKey key, SourcePosition at, @Nullable Retained last) {
-        var record =
-                last == null ? record(key, at, null, null, null) : record(key, at, null, last.framed(), last.user());
+    void rewrite(RetainedKey key, RetainedVersion at, @Nullable Retained last) {
+        var record = last == null
+                ? record(key, at.headers(), null, null, null)
+                : record(key, at.headers(), null, last.framed(), last.user());
         producer.send(record, (offset, failure) -> {
             if (failure != null) {
                 LOG.warn(
@@ -99,10 +97,14 @@ final class RetainedWriter implements Publishing.RetainedSink {
     }
 
     private ProducerRecord<byte[], byte[]> record(
-            RetainedKey key, SourcePosition at, @Nullable Long time, byte @Nullable [] value, @Nullable String user) {
+            RetainedKey key,
+            List<Header> headers,
+            @Nullable Long time,
+            byte @Nullable [] value,
+            @Nullable String user) {
         byte[] bytes = key.bytes();
-        var record = new ProducerRecord<>(
-                topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, at.headers());
+        var record =
+                new ProducerRecord<>(topic, Partitions.partitionOf(bytes, partitions), time, bytes, value, headers);
         UserHeader.write(record.headers(), user);
         return record;
     }

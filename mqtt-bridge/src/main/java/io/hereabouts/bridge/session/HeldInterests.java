@@ -1,49 +1,54 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.StoredQueue;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /**
- * Keeps this edge's interests for sessions that have left it, for as long as they read its deliveries: until their
- * owner has stored a cursor that names another edge, or has ended them. Owned by the edge's thread.
+ * Keeps this edge's interests for sessions that have moved away but still read this edge's deliveries. The interests
+ * are released when the new owner ends the session, or stores a cursor that names another edge. Confined to the edge
+ * loop.
  */
 final class HeldInterests {
 
-    private final EdgeContext edge;
+    private final Peers peers;
+    private final InstantSource clock;
     private final Subscriptions subscriptions;
     private final Map<String, List<Subscription>> byClient = new HashMap<>();
 
-    HeldInterests(EdgeContext edge, Subscriptions subscriptions) {
-        this.edge = edge;
+    HeldInterests(Peers peers, InstantSource clock, Subscriptions subscriptions) {
+        this.peers = peers;
+        this.clock = clock;
         this.subscriptions = subscriptions;
     }
 
     void hold(String client, List<Subscription> held) {
-        held.forEach(subscription -> subscriptions.acquire(subscription, edge.now()));
+        held.forEach(subscription -> subscriptions.acquire(subscription, clock.millis()));
         release(client);
         byClient.put(client, held);
         update(client);
     }
 
-    /** Holds again what an earlier run of the edge held for a session that is not here. */
+    /** Requests the interests again that an earlier run of this edge held for the client. */
     void restore(String client) {
-        edge.registry().claims(client).stream()
+        peers.registry().claims(client).stream()
                 .filter(this::readsThisEdge)
                 .reduce((earlier, later) -> later)
                 .ifPresent(stored -> hold(client, SubscriptionCodec.decode(stored)));
     }
 
-    /** The client's records in Kafka have changed. An owner deletes earlier claims once its cursor is stored. */
+    /** Releases the client's interests if no stored claim needs them any more. */
     void update(String client) {
         if (byClient.containsKey(client)) {
-            List<StoredClaim> claims = edge.registry().claims(client);
+            List<StoredClaim> claims = peers.registry().claims(client);
             if (claims.isEmpty() || (claims.size() == 1 && !readsThisEdge(claims.get(0)))) {
                 release(client);
             }
@@ -61,6 +66,6 @@ final class HeldInterests {
 
     private boolean readsThisEdge(StoredClaim stored) {
         StoredQueue queue = stored.hasCursor() ? stored.cursor().getQueue() : null;
-        return queue != null && queue.getEdge().equals(edge.id());
+        return queue != null && queue.getEdge().equals(peers.self().value());
     }
 }

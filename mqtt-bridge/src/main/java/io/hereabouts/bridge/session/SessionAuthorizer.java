@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Ends the sessions that the security file no longer allows: offline sessions whose user has another ACL, and members
  * of groups that are now reserved for others. Sessions are checked when the file changes and when they are restored.
  * Also decides which neighborhoods a session {@linkplain SessionTable#mayInspect may inspect}, so it has to be the
- * first session listener. Owned by the edge's thread.
+ * first session listener. Confined to the edge loop.
  */
 public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
 
@@ -77,11 +77,9 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
     /** A session that was restored without an admission has one now. */
     @Override
-    public void connected(String client, boolean restored) {
+    public void connected(String client) {
         restrictInspection(client);
-        if (restored) {
-            checkLater(client);
-        }
+        checkLater(client);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -27,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the session under a claim into the records by which Kafka's differs from it. Owned by the edge's thread. */
+/** Encodes the changes of a session since its last write as records. Confined to the edge loop. */
 final class SessionEncoder {
 
     private final SessionTable sessions;
@@ -49,12 +50,13 @@ final class SessionEncoder {
         this.registry = registry;
     }
 
-    /** Takes note of what an earlier run of the edge has written under the claim. */
+    /** Initializes the {@link WrittenSession} of a claim from the records of an earlier run. */
     static void written(OwnClaim own, StoredClaim stored) {
         WrittenSession written = own.written;
         written.claim = stored.claim();
-        written.hasCursor = stored.hasCursor();
-        written.hasQueue = stored.hasCursor() && stored.cursor().getQueue() != null;
+        if (stored.hasCursor()) {
+            written.cursor = stored.cursor().getQueue() == null ? Cursor.WILLS_ONLY : Cursor.EMPTY_QUEUE;
+        }
         for (SessionKey key : stored.keys()) {
             byte[] value = stored.part(key.part());
             if (value != null && !key.part().equals(SessionKey.CURSOR)) {
@@ -64,8 +66,9 @@ final class SessionEncoder {
     }
 
     /**
-     * Adds the records, in an order of which each prefix leaves a whole session: new parts, the cursor, then deletions.
-     * A session without a cursor is not restored; it has its subscriptions in Kafka for diagnostics only.
+     * Adds the new parts, then the cursor, then the tombstones. In this order, a crash after any record leaves a
+     * complete session. A session without a cursor is never restored; its subscriptions are stored only for
+     * diagnostics.
      *
      * @param lagging see {@link StoredOutbox#of}
      */
@@ -75,15 +78,16 @@ final class SessionEncoder {
             written.claim = own.claim;
             out.add(new SessionLog.Entry(own.key(SessionKey.CLAIM), Framing.encode(own.claim)));
         }
-        if (written.ended) {
-            written.ended = false;
+        if (written.session != null && !written.session.equals(own.session)) {
+            // The ended session is deleted first, so that a crash cannot mix its parts with those of a new session.
             encode(own, null, lagging, now, out);
         }
         encode(own, own.session, lagging, now, out);
-        if (own.phase == OwnClaim.Phase.OWNED && !written.isSole) {
-            written.isSole = true;
+        if (own.state().isOwned() && !written.state.isOwned()) {
             deleteEarlier(own, out);
         }
+        written.session = own.session;
+        written.state = own.state();
     }
 
     private void encode(
@@ -91,11 +95,13 @@ final class SessionEncoder {
         WrittenSession written = own.written;
         Map<String, Object> parts = new LinkedHashMap<>();
         wills.of(own.client).forEach(will -> parts.put(will.part(), will));
-        // while it catches up, its cursor keeps the interests of its old edge
-        written.hasQueue = session != null && (session.isPersistent() || session.outbox.isCatchingUp());
-        boolean hasCursor = written.hasQueue || !parts.isEmpty();
+        // A session that is catching up needs a cursor, so that its old edge keeps the session's interests.
+        boolean hasQueue = session != null && (session.isPersistent() || session.outbox.isCatchingUp());
+        boolean hasCursor = hasQueue || !parts.isEmpty();
+        boolean hadCursor = written.cursor != Cursor.NONE;
+        written.cursor = hasCursor ? Cursor.WILLS_ONLY : Cursor.NONE;
         if (hasCursor) {
-            // a will that is on its way to Kafka outlives its session
+            // A due will outlives its session, and has to be authorized by the edge that publishes it.
             Optional.ofNullable(sessions.admissionOf(own.client))
                     .or(() -> wills.of(own.client).stream().findFirst().map(ClientWill::admission))
                     .ifPresent(admission -> parts.put(SessionKey.ADMISSION, admission));
@@ -105,7 +111,7 @@ final class SessionEncoder {
         if (session != null) {
             subscriptions.ofClient(own.client).forEach(each -> parts.put(SubscriptionCodec.part(each), each));
         }
-        if (session != null && written.hasQueue) {
+        if (session != null && hasQueue) {
             StoredOutbox outbox = deliveries.encode(session.outbox, lagging);
             outbox.pages().forEach((number, page) -> parts.put(SessionKey.PAGE_PREFIX + number, page));
             queue = outbox.queue();
@@ -114,8 +120,8 @@ final class SessionEncoder {
                 state.pages().forEach((number, page) -> parts.put(SessionKey.TRACKS_PREFIX + number, page));
                 events = state.cursor();
             }
-            written.lagging = lagging;
-            written.listsCopies = !session.outbox.isEmpty();
+            Cursor current = session.outbox.isEmpty() ? Cursor.EMPTY_QUEUE : Cursor.CURRENT_QUEUE;
+            written.cursor = lagging ? Cursor.LAGGING_QUEUE : current;
             written.offset = deliveries.position().offset();
             written.at = now;
         }
@@ -125,12 +131,11 @@ final class SessionEncoder {
                 out.add(new SessionLog.Entry(own.key(part), bytes(value)));
             }
         });
-        if (hasCursor || written.hasCursor) {
+        if (hasCursor || hadCursor) {
             out.add(new SessionLog.Entry(
                     own.key(SessionKey.CURSOR),
                     hasCursor ? Framing.encode(cursor(own, session, queue, events, subscriptions)) : null));
         }
-        written.hasCursor = hasCursor;
         for (String part : List.copyOf(written.parts.keySet())) {
             if (!parts.containsKey(part)) {
                 written.parts.remove(part);
@@ -145,7 +150,7 @@ final class SessionEncoder {
             @Nullable StoredQueue queue,
             @Nullable StoredEvents events,
             SubscriptionTable subscriptions) {
-        boolean released = own.phase == OwnClaim.Phase.GONE;
+        boolean released = own.state() == SessionState.GONE;
         LastLocation last = subscriptions.locations().last(own.client);
         StoredLocation location = last == null ? null : last.toRecord();
         if (session == null) {
@@ -173,7 +178,7 @@ final class SessionEncoder {
         return part instanceof ClientWill will ? will.encode() : (byte[]) part;
     }
 
-    /** Void claims go first: they would become valid without the claim that they lost to. */
+    /** Deletes void claims first, because they would become valid without the claim that they lost to. */
     private void deleteEarlier(OwnClaim own, List<SessionLog.Entry> out) {
         List<StoredClaim> valid = registry.claims(own.client);
         registry.records(own.client).stream()

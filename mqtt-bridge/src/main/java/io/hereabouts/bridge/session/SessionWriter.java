@@ -3,11 +3,14 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outbox;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -15,31 +18,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores an edge's sessions by group commit. A commit is the records of all sessions that have changed, then the edge's
- * checkpoint. It is complete when the edge has read that checkpoint back, and with it every claim before it: so a
- * zombie never acts on a write that its successor has not seen.
+ * Stores an edge's sessions by group commit. A commit consists of the records of all changed sessions, followed by the
+ * edge's checkpoint. The commit is complete when the edge has read that checkpoint back. By then the edge has also read
+ * every earlier claim, so a zombie never acts on a write that its successor has not seen.
  *
- * <p>A client that keeps up costs no writes. Each round of a second ends with a checkpoint at the place where it began,
- * and only sessions that still have a copy from before that get a cursor first. Has no I/O. Owned by the edge's thread.
+ * <p>A client that keeps up costs no writes. Each round of one second ends with a checkpoint at the offset where the
+ * round began. Only sessions that still have a copy from before that offset need a cursor of their own.
+ *
+ * <p>Performs no I/O. Confined to the edge loop.
  */
 final class SessionWriter {
 
     private static final long MAX_COMMIT_BYTES = 8L << 20;
 
-    /** A lagging session is written again, at a bounded rate, so that whoever restores it has little to read. */
+    /** A lagging session is written again after this many deliveries, so that a restore has little to read. */
     private static final long REFRESH_RECORDS = 100_000;
 
     private static final long REFRESH_MILLIS = 600_000;
     private static final int REFRESHES_PER_ROUND = 1_000;
 
-    /** What it reports to and asks of the edge. */
+    /** Holds the sessions that the writer stores. */
     interface Owner {
         Map<String, OwnClaim> claims();
 
-        /** A record of the session exceeds what Kafka takes; nothing of this write was sent. */
+        /** Reports that the session was not written, because one of its records exceeds Kafka's size limit. */
         void tooLarge(OwnClaim own);
 
         /** Whether no session depends on the edge. */
@@ -49,7 +55,10 @@ final class SessionWriter {
         void roundEnded();
     }
 
-    private final EdgeContext edge;
+    private final Peers peers;
+    private final String run;
+    private final Executor loop;
+    private final InstantSource clock;
     private final SessionLog log;
     private final SessionEncoder encoder;
     private final DeliveryDispatcher deliveries;
@@ -60,7 +69,7 @@ final class SessionWriter {
     private List<Runnable> waiters = new ArrayList<>();
     private long bytes;
 
-    /** What waits for the commit that is under way; null if there is none. */
+    /** The tasks that wait for the commit in flight; null if no commit is in flight. */
     private @Nullable List<Runnable> committing;
 
     private LogPosition roundBegin;
@@ -73,13 +82,19 @@ final class SessionWriter {
     private boolean closed;
 
     SessionWriter(
-            EdgeContext edge,
+            Peers peers,
+            String run,
+            Executor loop,
+            InstantSource clock,
             SessionLog log,
             SessionEncoder encoder,
             DeliveryDispatcher deliveries,
             SharedSubscriptions shared,
             Owner owner) {
-        this.edge = edge;
+        this.peers = peers;
+        this.run = run;
+        this.loop = loop;
+        this.clock = clock;
         this.log = log;
         this.encoder = encoder;
         this.deliveries = deliveries;
@@ -87,24 +102,23 @@ final class SessionWriter {
         this.owner = owner;
         this.read = deliveries.position();
         this.roundBegin = read;
-        this.acknowledged = edge.peers()
-                .checkpoint(edge.id())
+        this.acknowledged = peers.checkpoint(peers.self().value())
                 .map(last -> LogPosition.acknowledged(read.edge(), last))
                 .orElse(read);
     }
 
-    /** The claim or its session is to be written with the next commit. */
+    /** Includes the claim and its session in the next commit. */
     void changed(OwnClaim own) {
-        if (own.phase != OwnClaim.Phase.GONE) {
+        if (!own.state().isFinal()) {
             dirty.add(own);
             schedule();
         }
     }
 
-    /** See {@link Outbox.Storage}. */
+    /** Runs the task when Kafka has the session as it is now, or without a write if the claim was given up. */
     void whenStored(OwnClaim own, Runnable task) {
-        if (own.phase == OwnClaim.Phase.GONE) {
-            edge.loop().execute(task);
+        if (own.state().isFinal()) {
+            loop.execute(task);
         } else {
             own.written.waiters.add(task);
             changed(own);
@@ -117,13 +131,9 @@ final class SessionWriter {
         schedule();
     }
 
-    /** Writes the session a last time, for the edge that takes it over. */
-    void release(OwnClaim own) {
-        // deletions follow their cursor, and the successor reads no further than the one that says "released"
+    /** Adds the session as it is now to the next commit, with a cursor that does not depend on the checkpoint. */
+    void writeNow(OwnClaim own) {
         write(own, true);
-        own.phase = OwnClaim.Phase.GONE;
-        write(own, true);
-        forget(own);
     }
 
     /** Deletes a claim whose session has ended. */
@@ -145,9 +155,8 @@ final class SessionWriter {
         schedule();
     }
 
-    /** Writes nothing more under the claim. */
+    /** Cancels the claim's pending write. The tasks that waited for the write run after the next commit. */
     void forget(OwnClaim own) {
-        own.phase = OwnClaim.Phase.GONE;
         dirty.remove(own);
         own.written.moveWaitersTo(waiters);
         schedule();
@@ -160,9 +169,9 @@ final class SessionWriter {
     }
 
     /**
-     * Writes all that is left, and a last checkpoint; deletes the checkpoint instead if the edge is vacant.
+     * Writes the remaining changes and a last checkpoint. Deletes the checkpoint if no session depends on the edge.
      *
-     * @return completes when Kafka has that
+     * @return completes when Kafka has the last commit
      */
     CompletableFuture<Void> stop() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -178,21 +187,20 @@ final class SessionWriter {
         return stopped;
     }
 
-    /** Writes nothing more: another process has the edge's id. */
+    /** Stops writing, because the edge has stopped or another process has taken its id. */
     void abandon() {
         closed = true;
     }
 
-    /** Before this offset the edge needs its deliveries only for what lagging cursors say. */
+    /** Returns the lowest offset of the deliveries that the edge needs, not counting lagging cursors. */
     long lowestNeeded() {
         return Math.min(Math.min(acknowledged.offset(), read.offset()), deliveries.lowestNeeded());
     }
 
-    /** The edge's checkpoint was read, or found deleted. */
+    /** Completes the commit in flight if this is its checkpoint. Null stands for a tombstone. */
     void confirmed(@Nullable EdgeCheckpoint checkpoint) {
-        boolean isOwn = checkpoint == null
-                ? closed
-                : checkpoint.getRun().equals(edge.run()) && checkpoint.getCommit() == commit;
+        boolean isOwn =
+                checkpoint == null ? closed : checkpoint.getRun().equals(run) && checkpoint.getCommit() == commit;
         List<Runnable> done = committing;
         if (isOwn && done != null) {
             committing = null;
@@ -204,11 +212,11 @@ final class SessionWriter {
         }
     }
 
-    /** After the tasks that wait now, so that one commit serves them all. */
+    /** Schedules a commit behind the tasks that are queued on the edge loop, so that they all share it. */
     void schedule() {
         if (!scheduled && committing == null) {
             scheduled = true;
-            edge.loop().execute(() -> {
+            loop.execute(() -> {
                 scheduled = false;
                 commit();
             });
@@ -223,9 +231,9 @@ final class SessionWriter {
         if (endsRound) {
             selectForRound();
         }
-        for (String client : deliveries.outboxes().takeUnlisted()) {
+        for (String client : deliveries.outboxes().takeClientsNeedingCursor()) {
             OwnClaim own = owner.claims().get(client);
-            if (own != null && own.written.hasQueue && own.session != null && !own.session.outbox.isEmpty()) {
+            if (own != null && own.written.cursor.hasQueue() && own.session != null && !own.session.outbox.isEmpty()) {
                 dirty.add(own);
             }
         }
@@ -249,7 +257,8 @@ final class SessionWriter {
             waiters.add(() -> stopped.complete(null));
         }
         entries.add(new SessionLog.Entry(
-                SessionKey.checkpoint(edge.id()), closed && owner.isVacant() ? null : Framing.encode(checkpoint())));
+                SessionKey.checkpoint(peers.self().value()),
+                closed && owner.isVacant() ? null : Framing.encode(checkpoint())));
         log.append(entries);
         committing = waiters;
         entries = new ArrayList<>();
@@ -274,24 +283,26 @@ final class SessionWriter {
     }
 
     private void selectForRound() {
-        long now = edge.clock().millis();
+        long now = clock.millis();
         long consumed = deliveries.position().offset();
         List<OwnClaim> stale = new ArrayList<>();
         for (OwnClaim own : owner.claims().values()) {
             WrittenSession written = own.written;
-            if (own.session == null || !written.hasQueue) {
+            if (own.session == null || !written.cursor.hasQueue()) {
                 continue;
             }
             Outbox outbox = own.session.outbox;
-            boolean outdated = written.lagging
+            boolean outdated = written.cursor == Cursor.LAGGING_QUEUE
                     ? outbox.hasChanged()
                     : outbox.isLagging()
-                            || (written.listsCopies && outbox.hasChanged() && roundBegin.offset() <= written.offset);
+                            || (written.cursor == Cursor.CURRENT_QUEUE
+                                    && outbox.hasChanged()
+                                    && roundBegin.offset() <= written.offset);
             long behind = consumed - written.offset;
-            // the consumer goes back if its Kafka topic was recreated
+            // The consumer's offset decreases if its Kafka topic was recreated.
             if (outdated || behind < 0) {
                 dirty.add(own);
-            } else if (written.lagging
+            } else if (written.cursor == Cursor.LAGGING_QUEUE
                     && behind > 0
                     && (stopping != null || behind >= REFRESH_RECORDS || now - written.at >= REFRESH_MILLIS)) {
                 stale.add(own);
@@ -303,10 +314,10 @@ final class SessionWriter {
 
     private void write(OwnClaim own, boolean lagging) {
         List<SessionLog.Entry> next = new ArrayList<>();
-        encoder.encode(own, lagging, edge.clock().millis(), next);
+        encoder.encode(own, lagging, clock.millis(), next);
         if (next.stream().anyMatch(entry -> size(entry) > TopicCatalogue.MAX_SESSION_RECORD_BYTES)) {
             next.removeIf(entry -> entry.value() != null && !entry.key().part().equals(SessionKey.CLAIM));
-            edge.loop().execute(() -> owner.tooLarge(own));
+            loop.execute(() -> owner.tooLarge(own));
         }
         entries.addAll(next);
         bytes += next.stream().mapToLong(SessionWriter::size).sum();
@@ -319,7 +330,7 @@ final class SessionWriter {
 
     private EdgeCheckpoint checkpoint() {
         EdgeCheckpoint.Builder checkpoint = EdgeCheckpoint.newBuilder()
-                .setRun(edge.run())
+                .setRun(run)
                 .setCommit(++commit)
                 .setStopped(closed)
                 .setAcknowledged(acknowledged.offset())

@@ -16,8 +16,11 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An edge that was started again, and finds two records in its deliveries. */
 class DeliveryDispatcherTest {
@@ -82,6 +85,7 @@ class DeliveryDispatcherTest {
         dispatcher.gap(0);
         receive(10);
 
+        assertThat(link.lossReports()).containsExactly("1");
         assertThat(link.take()).containsExactly("10");
     }
 
@@ -149,6 +153,54 @@ class DeliveryDispatcherTest {
 
         assertThat(dispatcher.lowestNeeded()).isEqualTo(2);
         dispatcher.end(moved);
+        assertThat(dispatcher.lowestNeeded()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldQueueQos0ForARestoredSessionThatAskedForAnUpgrade(boolean hasMoved) throws Exception {
+        EdgeId from = hasMoved ? OLD : EDGE;
+        Outbox before =
+                new Outbox("moved", new Progress(from, 0, null), new OutboxFixture(config -> config).outboxes());
+        RecordingLink link = new RecordingLink(10);
+        link.upgradesQos = true;
+        before.connected(link, null, 0);
+        StoredOutbox stored = dispatcher.encode(before, false);
+        for (int i = 0; i < 2; i++) {
+            edge.log.append(from, i, ScriptedLog.publication("m" + i, 0, 0), NORTH.handle());
+        }
+        dispatcher.dispatchedUpTo(hasMoved ? 0 : 2);
+
+        subscriptions.restore(near(NORTH, "a", 1), 0);
+        Outbox restored = dispatcher.decode("moved", stored, new LogPosition(from, hasMoved ? 0 : 1, new Watermarks()));
+        dispatcher.resume(restored);
+        dispatcher.catchUp();
+        edge.log.answer();
+        restored.connected(link, null, 0);
+        edge.log.answer();
+
+        assertThat(link.take()).isEqualTo(hasMoved ? List.of("m0", "m1") : List.of("m1"));
+    }
+
+    @Test
+    void shouldKeepTheDeliveriesThatASlowClientWithoutAStoredSessionNeeds() {
+        receive(1, 2);
+        Outbox outbox = dispatcher.open("slow");
+        RecordingLink link = connect(outbox, 1);
+        receive(LongStream.range(10, 10_010).toArray());
+
+        while (!link.packets.isEmpty()) {
+            var acknowledgements = link.packets.stream()
+                    .map(packet -> new Acknowledgement(Acknowledgement.Kind.COMPLETED, packet.packetId()))
+                    .toList();
+            link.packets.clear();
+            outbox.acknowledged(link, acknowledgements, 0);
+            edge.log.deleteBefore(EDGE, dispatcher.lowestNeeded());
+            link.write();
+            edge.log.answer();
+        }
+
+        assertThat(edge.count("delivered")).isEqualTo(10_000);
         assertThat(dispatcher.lowestNeeded()).isEqualTo(Long.MAX_VALUE);
     }
 

@@ -19,6 +19,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -66,6 +67,13 @@ public final class OutboxFixture {
             open(client).connected(link, null, now);
         }
         return link;
+    }
+
+    /** Reports the client's PUBACK for a packet. */
+    public void acknowledge(RecordingLink link, Outbound.Publish packet) {
+        Objects.requireNonNull(outboxes.of(packet.recipient().client()))
+                .acknowledged(
+                        link, List.of(new Acknowledgement(Acknowledgement.Kind.COMPLETED, packet.packetId())), now);
     }
 
     Outbox open(String client) {

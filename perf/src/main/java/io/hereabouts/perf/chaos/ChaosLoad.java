@@ -7,14 +7,16 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.guarantee.Delivered;
+import io.hereabouts.testkit.guarantee.PublishLoop;
 import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
@@ -22,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -33,7 +36,8 @@ import java.util.stream.Stream;
 
 /**
  * Clients of all edges with overlapping neighborhoods and geofences, a third each at QoS 0, 1 and 2, and publishers of
- * each QoS on each edge, all with sessions that outlive their connections. What is expected comes from the oracle.
+ * each QoS on each edge, all with sessions that outlive their connections. Three quarters of the messages are about an
+ * entity, and the others are plain messages. The oracle says which copies are expected.
  */
 final class ChaosLoad implements AutoCloseable {
 
@@ -55,13 +59,21 @@ final class ChaosLoad implements AutoCloseable {
 
     private static final long POLL_MILLIS = 100;
 
+    private static final String PLAIN_PREFIX = "plain/";
+
+    /** Plain messages come in bursts to different topic names, because only messages close in time could be reordered. */
+    private static final int PLAIN_BURST = 6;
+
+    private static final int PUBLICATIONS_PER_BURST = 4 * PLAIN_BURST;
+
     private final Oracle oracle;
     private final List<String> entities;
     private final Random random;
-    private final List<MqttClient> clients = new ArrayList<>();
+    private final List<MqttTestClient> clients = new ArrayList<>();
     private final List<Publisher> publishers = new ArrayList<>();
     private final BitSet[] received = new BitSet[CLIENTS];
     private final AtomicLongArray lateDuplicates = new AtomicLongArray(QOS);
+    private final AtomicLongArray plainCopies = new AtomicLongArray(QOS);
     private final AtomicLong late = new AtomicLong();
     private volatile long lastArrival = System.nanoTime();
     private volatile FaultWindow window;
@@ -87,7 +99,14 @@ final class ChaosLoad implements AutoCloseable {
     static ChaosLoad open(SeededCity city, long seed, Roaming roaming)
             throws MeasurementException, InterruptedException {
         CityClients who = new CityClients(city, CLIENTS, c -> c / ChaosStack.EDGES % QOS, CityClients.Weight.FULL);
-        Map<Subscribed, String> subscriptions = who.subscriptions(ChaosLoad::parsed);
+        Map<Subscribed, String> subscriptions = new LinkedHashMap<>(who.subscriptions(ChaosLoad::parsed));
+        // Each edge has one subscriber of plain messages at QoS 1 and one at QoS 2.
+        for (int c = ChaosStack.EDGES; c < QOS * ChaosStack.EDGES; c++) {
+            subscriptions.put(
+                    Subscribed.plain(
+                            CityClients.name(c), PLAIN_PREFIX + "#", who.qos().applyAsInt(c)),
+                    "");
+        }
         ChaosLoad load = new ChaosLoad(city, seed, who, subscriptions);
         try {
             for (int c = 0; c < CLIENTS; c++) {
@@ -111,9 +130,19 @@ final class ChaosLoad implements AutoCloseable {
     }
 
     private void subscribe(Subscribed s, String descriptor) throws MeasurementException, InterruptedException {
-        clients.get(CityClients.number(s.client()))
-                .subscribeOrFail(
-                        s.topicFilter(), s.qos(), descriptor.isEmpty() ? null : descriptor, s.neighborhoodId());
+        MqttTestClient client = clients.get(CityClients.number(s.client()));
+        if (descriptor.isEmpty()) {
+            MqttClients.subscribe(client, s.topicFilter(), s.qos());
+        } else {
+            MqttClients.subscribe(
+                    client,
+                    s.topicFilter(),
+                    s.qos(),
+                    NAMES.neighborhood(),
+                    descriptor,
+                    NAMES.neighborhoodId(),
+                    s.neighborhoodId());
+        }
     }
 
     private static Location place(double number) {
@@ -132,25 +161,22 @@ final class ChaosLoad implements AutoCloseable {
     /** Once only: location and geofence have to follow the session through all faults. */
     private void locate(int client) throws MeasurementException, InterruptedException {
         Subscribed wanted = around(client);
-        boolean moved = clients.get(client)
-                .publish(MqttPackets.message(
-                        "hereabouts/location",
-                        MqttQos.AT_LEAST_ONCE,
-                        place(client).toString()))
-                .join();
-        MqttClient.Answer answer = clients.get(client)
-                .subscribe(
-                        wanted.topicFilter(),
-                        wanted.qos(),
-                        MqttPackets.userProperties(
-                                NAMES.geofence(),
-                                "AROUND (" + FENCE_METRES + ")",
-                                NAMES.neighborhoodId(),
-                                wanted.neighborhoodId()));
-        if (!moved || answer.refused()) {
-            throw new MeasurementException(
-                    "location or geofence of " + wanted.client() + " was refused: " + answer.refusal());
-        }
+        MqttClients.await(
+                "publish the location of " + wanted.client(),
+                clients.get(client)
+                        .async()
+                        .publish(MqttPackets.message(
+                                "hereabouts/location",
+                                MqttQos.AT_LEAST_ONCE,
+                                place(client).toString())));
+        MqttClients.subscribe(
+                clients.get(client),
+                wanted.topicFilter(),
+                wanted.qos(),
+                NAMES.geofence(),
+                "AROUND (" + FENCE_METRES + ")",
+                NAMES.neighborhoodId(),
+                wanted.neighborhoodId());
     }
 
     private static NeighborhoodDescriptor parsed(String descriptor) {
@@ -168,14 +194,39 @@ final class ChaosLoad implements AutoCloseable {
                 .forEach(publisher -> window.unansweredAtKill(publisher.unanswered()));
     }
 
-    /** Begins a new fault window; nothing of the last one is to be in flight. For the thread that publishes. */
+    /** Begins a new fault window; nothing of the last one is to be in flight. */
     FaultWindow nextWindow() {
         window = new FaultWindow(oracle, next);
         return window;
     }
 
-    /** Publishes the next message of whoever's turn it is. For the thread that publishes. */
-    void publish() {
+    /** Publishes in the current fault window until the returned loop is finished. */
+    PublishLoop startPublishing(int perSecond) {
+        return PublishLoop.start(perSecond, this::publish, window.pending());
+    }
+
+    private int publish() {
+        settleQos0();
+        if (next % PUBLICATIONS_PER_BURST == 0) {
+            publishPlainBurst();
+            return PLAIN_BURST;
+        }
+        publishAboutEntity();
+        return 1;
+    }
+
+    private void publishPlainBurst() {
+        Publisher by = publishers.get(next / PUBLICATIONS_PER_BURST % publishers.size());
+        for (int topic = 0; topic < PLAIN_BURST; topic++) {
+            int number = next++;
+            Published publication =
+                    new Published(String.valueOf(number), by.name(), PLAIN_PREFIX + topic, null, by.qos());
+            window.publishing(publication);
+            by.publish(window, number, publication);
+        }
+    }
+
+    private void publishAboutEntity() {
         int number = next++;
         Publisher by = publishers.get(number % publishers.size());
         Published publication;
@@ -196,7 +247,7 @@ final class ChaosLoad implements AutoCloseable {
     }
 
     /** Settles QoS 0 publications that are old enough. For any thread. */
-    void settleQos0() {
+    private void settleQos0() {
         long now = System.nanoTime();
         publishers.forEach(p -> p.settleQos0(now));
     }
@@ -232,9 +283,15 @@ final class ChaosLoad implements AutoCloseable {
         if (current.delivered(
                 number,
                 Delivered.of(
-                        String.valueOf(number), CityClients.name(client), all(message, NAMES.neighborhoodId()), qos),
-                String.join(",", all(message, NAMES.publicationId())))) {
+                        String.valueOf(number),
+                        CityClients.name(client),
+                        MqttPackets.propertyValues(message, NAMES.neighborhoodId()),
+                        qos),
+                String.join(",", MqttPackets.propertyValues(message, NAMES.publicationId())))) {
             isNew(client, number);
+            if (message.getTopic().toString().startsWith(PLAIN_PREFIX)) {
+                plainCopies.incrementAndGet(qos);
+            }
         }
     }
 
@@ -246,11 +303,9 @@ final class ChaosLoad implements AutoCloseable {
         }
     }
 
-    private static List<String> all(Mqtt5Publish message, String property) {
-        return message.getUserProperties().asList().stream()
-                .filter(p -> p.getName().toString().equals(property))
-                .map(p -> p.getValue().toString())
-                .toList();
+    /** The copies of plain messages that have arrived with this QoS, without duplicates. */
+    long plainCopies(int qos) {
+        return plainCopies.get(qos);
     }
 
     /** Publications so far. */
@@ -271,6 +326,6 @@ final class ChaosLoad implements AutoCloseable {
     @Override
     public void close() {
         publishers.forEach(Publisher::close);
-        clients.forEach(MqttClient::close);
+        clients.forEach(MqttTestClient::close);
     }
 }

@@ -2,7 +2,7 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.MqttClient;
+import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.TempDirectory;
@@ -10,8 +10,11 @@ import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -38,7 +41,7 @@ final class StackFixture implements AutoCloseable {
     private @Nullable ChildProcess stack;
     private final boolean isExternal;
 
-    private StackFixture(StackOptions options, TempDirectory directory, Progress progress)
+    private StackFixture(StackOptions options, @Nullable Path lib, TempDirectory directory, Progress progress)
             throws MeasurementException, InterruptedException {
         this.directory = directory;
         this.progress = progress;
@@ -49,13 +52,13 @@ final class StackFixture implements AutoCloseable {
             this.edge = Objects.requireNonNull(options.mqtt());
             return;
         }
-        progress.line("starting a stack");
+        progress.line(lib == null ? "starting a stack" : "starting a stack from " + lib);
         Map<String, String> own = new HashMap<>(settings);
         own.putAll(Map.of(
                 "data", directory.path().resolve("stack").toString(),
                 "kafka.port", "0",
                 "mqtt.port", "0"));
-        ChildProcess child = keep(Processes.stack(own));
+        ChildProcess child = keep(lib == null ? Processes.stack(own) : Processes.stack(lib, own));
         this.stack = child;
         settings.put("kafka.bootstrap-servers", child.endpoint("kafka"));
         this.edge = new MqttAddress(LOOPBACK, child.port("mqtt"));
@@ -68,9 +71,15 @@ final class StackFixture implements AutoCloseable {
      */
     static StackFixture open(StackOptions options, Progress progress)
             throws MeasurementException, InterruptedException {
+        return open(options, null, progress);
+    }
+
+    /** Opens a stack of the build with this {@code lib} directory, or of this build if it is null. */
+    static StackFixture open(StackOptions options, @Nullable Path lib, Progress progress)
+            throws MeasurementException, InterruptedException {
         TempDirectory directory = TempDirectory.create();
         try {
-            StackFixture fixture = new StackFixture(options, directory, progress);
+            StackFixture fixture = new StackFixture(options, lib, directory, progress);
             if (fixture.isExternal()) {
                 ForeignTraffic.refuse(fixture.wiring());
             }
@@ -99,11 +108,6 @@ final class StackFixture implements AutoCloseable {
         return Optional.ofNullable(plain).map(ChildProcess::cpuTime);
     }
 
-    /** The {@code host:port} of the HTTP endpoint of a stack that was started here. */
-    String http() throws InterruptedException {
-        return LOOPBACK + ":" + Objects.requireNonNull(stack).port("http");
-    }
-
     /** The edge to be measured. */
     MqttAddress edge() {
         return edge;
@@ -125,15 +129,15 @@ final class StackFixture implements AutoCloseable {
      */
     void awaitAccepted(String clientId, String descriptor) throws MeasurementException, InterruptedException {
         long begin = System.nanoTime();
-        try (MqttClient client = MqttClient.connect(edge, clientId, m -> {})) {
-            MqttClient.Answer answer = client.subscribe(clientId, 0, descriptor, "world");
+        try (MqttTestClient client = MqttClients.connect(edge, clientId, m -> {})) {
+            Ack answer = MqttClients.await("subscribe", client.subscribeAsync(clientId, 0, descriptor, "world"));
             while (answer.refused()) {
                 if (System.nanoTime() - begin > ACCEPTED_WITHIN.toNanos()) {
                     throw new MeasurementException(
-                            "the stack does not know the entities of this run: " + answer.refusal());
+                            "the stack does not know the entities of this run: " + answer.reason());
                 }
                 TimeUnit.NANOSECONDS.sleep(RETRY_NANOS);
-                answer = client.subscribe(clientId, 0, descriptor, "world");
+                answer = MqttClients.await("subscribe", client.subscribeAsync(clientId, 0, descriptor, "world"));
             }
         }
     }

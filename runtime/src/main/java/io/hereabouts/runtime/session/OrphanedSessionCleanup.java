@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Ends the sessions of an edge that is being removed and that no other edge has adopted: publishes their wills, then
  * deletes their records. If the process is killed in between, the wills are published once more, under the same
- * {@code publication-id}. For one thread.
+ * {@code publication-id}. Not thread-safe.
  */
 public final class OrphanedSessionCleanup {
 
@@ -38,7 +38,7 @@ public final class OrphanedSessionCleanup {
     private final KafkaProducer<byte[], byte[]> producer;
     private final InstantSource clock;
 
-    /** @param topics at the generation that publications go to */
+    /** @param topics the catalogue of the generation to which publications are currently written */
     public OrphanedSessionCleanup(TopicCatalogue topics, KafkaProducer<byte[], byte[]> producer, InstantSource clock) {
 
         this.topics = topics;
@@ -60,7 +60,7 @@ public final class OrphanedSessionCleanup {
             if (sessions.owner(client)
                     .filter(owner -> owner.edge().equals(edge.value()))
                     .isPresent()) {
-                sessions.session(client, "")
+                sessions.lastWithCursor(client, "")
                         .ifPresent(session -> wills.addAll(session.parts(SessionKey.WILL_PREFIX, Will.class)));
                 sessions.records(client).stream()
                         .flatMap(claim -> claim.keys().stream())
@@ -142,10 +142,10 @@ public final class OrphanedSessionCleanup {
                 null,
                 key,
                 will.retainedValue(),
-                new SourcePosition(topics.generation().number(), offset).headers());
+                new SourcePosition(topics.generation().number(), will.record().partition(), offset).headers());
     }
 
-    /** Returns when Kafka has all of them. */
+    /** Writes the records, and blocks until Kafka has acknowledged all of them. */
     private List<RecordMetadata> write(List<ProducerRecord<byte[], byte[]>> records) throws InterruptedException {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         for (ProducerRecord<byte[], byte[]> record : records) {

@@ -1,0 +1,300 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.delivery.Outbox;
+import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.event.Events;
+import io.hereabouts.bridge.location.LastLocation;
+import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.SessionListener;
+import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.session.SessionState.Transition;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionCodec;
+import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.bridge.will.Wills;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.schemas.avro.ReceivedPublish;
+import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredAdmission;
+import io.hereabouts.schemas.avro.StoredEvents;
+import io.hereabouts.schemas.avro.StoredLocation;
+import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the transitions that begin, restore, connect, disconnect and end a session. Each method updates all
+ * features that hold a part of the session, such as subscriptions, the outbox and wills. Performs no I/O. Confined to
+ * the edge loop.
+ */
+final class SessionLifecycle {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionLifecycle.class);
+
+    final Wills wills;
+    final HeldInterests held;
+    final SessionDirectory directory = new SessionDirectory();
+
+    private final Peers peers;
+    private final Executor loop;
+    private final InstantSource clock;
+    private final EdgeMetrics metrics;
+    private final SessionTable table;
+    private final Subscriptions subscriptions;
+    private final DeliveryDispatcher deliveries;
+    private final List<SessionListener> listeners;
+    private final SessionWriter writer;
+
+    SessionLifecycle(
+            Peers peers,
+            Executor loop,
+            InstantSource clock,
+            EdgeMetrics metrics,
+            SessionTable table,
+            Subscriptions subscriptions,
+            DeliveryDispatcher deliveries,
+            List<SessionListener> listeners,
+            Wills wills,
+            SessionWriter writer) {
+        this.peers = peers;
+        this.loop = loop;
+        this.clock = clock;
+        this.metrics = metrics;
+        this.table = table;
+        this.subscriptions = subscriptions;
+        this.deliveries = deliveries;
+        this.listeners = listeners;
+        this.wills = wills;
+        this.writer = writer;
+        this.held = new HeldInterests(peers, clock, subscriptions);
+    }
+
+    /** The user stays the same until the session is removed, because shared budgets are charged to it. */
+    private void identify(OwnClaim own, @Nullable StoredAdmission admission) {
+        table.setAdmission(own.client, admission);
+        table.setUser(own.client, admission == null ? own.claim.getUser() : admission.getUser());
+    }
+
+    private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
+        Executor whenStored = task -> loop.execute(() -> writer.whenStored(own, task));
+        Session session = new Session(outbox, new ReceivedPublishes(received, whenStored), aclDigest);
+        own.session = session;
+        directory.opened(own.client, own.claim.getUser());
+        return session;
+    }
+
+    /**
+     * Loads a stored session, and schedules its wills. An expired session is ended instead.
+     *
+     * @param resumable false to end the session even if it has not expired
+     */
+    void restore(OwnClaim own, StoredClaim stored, boolean resumable) {
+        SessionCursor cursor = stored.cursor();
+        long now = clock.millis();
+        long disconnectedAt = peers.registry().disconnectedAt(stored, cursor, now);
+        Outbox outbox = decode(stored, cursor.getQueue());
+        boolean resumes =
+                resumable && outbox != null && !Session.isExpired(disconnectedAt, cursor.getExpiryInterval(), now);
+        // The location is restored first, because a will is published at the client's last location.
+        StoredLocation location = cursor.getLocation();
+        if (location != null && Location.isValid(location.getLon(), location.getLat())) {
+            table.locations().put(own.client, LastLocation.of(location), now);
+        }
+        for (ClientWill will : ClientWill.decode(stored)) {
+            wills.restore(own.client, will, disconnectedAt, resumes ? cursor.getExpiryInterval() : 0, now);
+        }
+        if (outbox != null && resumes) {
+            identify(own, stored.admission());
+            Session session = open(own, outbox, cursor.getReceived(), cursor.getAclDigest());
+            session.expirySeconds = cursor.getExpiryInterval();
+            session.disconnectedAt = disconnectedAt;
+            own.apply(Transition.RESTORE);
+            restoreSubscriptions(stored, now);
+            Optional.ofNullable(cursor.getEvents()).ifPresent(events -> restoreEvents(stored, events));
+            deliveries.resume(outbox);
+            listeners.forEach(listener -> listener.restored(own.client));
+        } else {
+            table.locations().put(own.client, null, now);
+            Optional.ofNullable(outbox).ifPresent(deliveries::end);
+        }
+    }
+
+    /** A session that would lack a subscription is aborted, so that Session Present 0 tells its client to subscribe. */
+    private void restoreSubscriptions(StoredClaim stored, long now) {
+        for (StoredSubscription each : stored.parts(SessionKey.SUBSCRIPTION_PREFIX, StoredSubscription.class)) {
+            Subscription subscription;
+            try {
+                subscription = SubscriptionCodec.parse(stored.client(), each);
+            } catch (RuntimeException e) {
+                String reason = "a stored subscription is invalid: " + e.getMessage();
+                table.abort(
+                        stored.client(),
+                        new SessionTable.Abort("invalid_session", ReasonCode.UNSPECIFIED_ERROR, reason));
+                return;
+            }
+            subscriptions.restore(subscription, now);
+        }
+    }
+
+    private void restoreEvents(StoredClaim stored, StoredEvents events) {
+        try {
+            deliveries
+                    .events()
+                    .restore(
+                            stored.client(),
+                            new Events.Stored(
+                                    events,
+                                    stored.pages(SessionKey.TRACKS_PREFIX, events.getFirstPage(), events.getPages())));
+        } catch (UndecodableException e) {
+            LOG.warn(
+                    "Cannot read the event state of client {}; things may enter again: {}",
+                    stored.client(),
+                    e.getMessage());
+        }
+    }
+
+    private @Nullable Outbox decode(StoredClaim stored, @Nullable StoredQueue queue) {
+        if (queue == null) {
+            return null;
+        }
+        Map<Long, byte[]> pages = stored.pages(SessionKey.PAGE_PREFIX, queue.getFirstPage(), queue.getPages());
+        try {
+            LogPosition acknowledged = peers.checkpoint(stored.edge())
+                    .map(last -> LogPosition.acknowledged(EdgeId.of(stored.edge()), last))
+                    .orElse(null);
+            return deliveries.decode(stored.client(), new StoredOutbox(queue, pages), acknowledged);
+        } catch (UndecodableException | IllegalArgumentException e) {
+            LOG.warn("Ending the session of client {}, which cannot be read: {}", stored.client(), e.getMessage());
+            metrics.dropped(DropReason.SESSION_ENDED, 1);
+            return null;
+        }
+    }
+
+    /** Gives a connection the existing session, or else a new session. {@link #accept} sends the CONNACK. */
+    void attach(OwnClaim own, ClientConnection connection) {
+        ClientConnection.Request request = connection.request();
+        ClientConnection.Identity identity = request.identity();
+        own.claim = SessionClaim.newBuilder(own.claim).setUser(identity.user()).build();
+        Session session = own.session;
+        own.apply(session == null ? Transition.BEGIN : Transition.RESUME);
+        if (session == null) {
+            identify(own, identity.admission());
+            session = open(own, deliveries.open(own.client), List.of(), identity.aclDigest());
+        }
+        session.connection = connection;
+        table.setAdmission(own.client, identity.admission());
+        session.expirySeconds = request.expirySeconds();
+        session.received.persistent(session.isPersistent());
+        wills.connected(own.client, request.will());
+        writer.changed(own);
+    }
+
+    /** Sends the CONNACK, and then the queued messages. */
+    void accept(OwnClaim own, ClientConnection connection) {
+        Session session = Objects.requireNonNull(own.session);
+        boolean sessionPresent = own.state() != SessionState.BEGINNING;
+        own.apply(Transition.ACCEPT);
+        wills.accepted(own.client);
+        table.connect(own.client, connection.number());
+        directory.connected(own.client, connection.remote(), sessionPresent);
+        connection.accept(sessionPresent, session.received);
+        session.outbox.connected(
+                connection, session.isPersistent() ? task -> writer.whenStored(own, task) : null, clock.millis());
+        listeners.forEach(listener -> listener.connected(own.client));
+    }
+
+    /**
+     * Removes the connection from its session, and ends the session if its expiry is 0.
+     *
+     * @param normal whether the client sent a DISCONNECT with reason 0x00
+     */
+    void detach(OwnClaim own, Session session, boolean normal, long expirySeconds) {
+        if (own.state() != SessionState.ONLINE) {
+            wills.refused(own.client);
+        } else if (normal) {
+            wills.disconnected(own.client);
+        } else {
+            wills.lost(own.client, expirySeconds, clock.millis());
+        }
+        own.apply(Transition.DISCONNECT);
+        session.connection = null;
+        session.disconnectedAt = clock.millis();
+        session.expirySeconds = expirySeconds;
+        table.disconnect(own.client);
+        directory.disconnected(own.client, normal);
+        subscriptions.abortAllOf(own.client);
+        session.outbox.disconnected();
+        listeners.forEach(listener -> listener.offline(own.client));
+        if (!session.isPersistent()) {
+            end(own);
+        }
+        writer.changed(own);
+    }
+
+    /** Ends the claim's session, if there is one. The session must have no connection. */
+    void end(OwnClaim own) {
+        Session session = own.session;
+        if (session != null) {
+            // A session can be aborted during its release. The release then goes on without the session.
+            if (own.state() != SessionState.RELEASING) {
+                own.apply(Transition.END);
+            }
+            wills.sessionEnded(own.client);
+            // The subscriptions are removed first, so that queued shared copies go to other members.
+            remove(own);
+            deliveries.end(session.outbox);
+            writer.changed(own);
+        }
+    }
+
+    /**
+     * Forgets a session that goes on at another edge, but holds its interests.
+     *
+     * @return see {@link DeliveryDispatcher#remove}
+     */
+    Runnable handOver(OwnClaim own) {
+        Session session = own.session;
+        wills.forget(own.client);
+        if (session == null) {
+            return () -> {};
+        }
+        held.hold(own.client, subscriptions.table().ofClient(own.client));
+        remove(own);
+        return deliveries.remove(session.outbox);
+    }
+
+    private void remove(OwnClaim own) {
+        own.session = null;
+        directory.removed(own.client);
+        subscriptions.removeClient(own.client);
+        table.locations().put(own.client, null, clock.millis());
+        listeners.forEach(listener -> listener.removed(own.client));
+        table.setUser(own.client, null);
+        table.setAdmission(own.client, null);
+    }
+
+    /** Whether no will and no QoS 2 publication of the client is on its way to Kafka. */
+    boolean isSettled(OwnClaim own) {
+        return !wills.isPublishing(own.client) && (own.session == null || own.session.received.isSettled());
+    }
+}

@@ -1,0 +1,337 @@
+package io.hereabouts.testkit.mqtt;
+
+import com.hivemq.mqtt.message.pubcomp.PUBCOMP;
+import com.hivemq.mqtt.message.pubrec.PUBREC;
+import com.hivemq.mqtt.message.pubrel.PUBREL;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * An MQTT 5 client on a plain socket, for packets and sequences that no client library would send. Other tests use
+ * {@link MqttTestClient}. A read throws {@link SocketTimeoutException} after 20 s. Not thread-safe.
+ */
+public final class RawMqtt implements Closeable {
+
+    private static final int QOS_1 = 0x32;
+    private static final int QOS_2 = 0x34;
+    private static final int DUP = 0x08;
+    private static final int PUBREC = 0x50;
+    private static final int PUBREL = 0x62;
+    private static final int PUBCOMP = 0x70;
+
+    private final Socket socket;
+
+    /** @param from address of this machine, any of 127.0.0.0/8 */
+    public RawMqtt(int port, String from) throws IOException {
+        socket = new Socket(InetAddress.getByName("localhost"), port, InetAddress.getByName(from), 0);
+        socket.setSoTimeout(20_000);
+    }
+
+    /** Sends a CONNECT with Clean Start. */
+    public void connect(byte[] clientId, String user, String password, byte[] properties) throws IOException {
+        connect(clientId, user, password, properties, true);
+    }
+
+    public void connect(byte[] clientId, String user, String password, byte[] properties, boolean cleanStart)
+            throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream body = new DataOutputStream(bytes);
+        text(body, "MQTT".getBytes(StandardCharsets.UTF_8));
+        body.writeByte(5);
+        body.writeByte(cleanStart ? 0xC2 : 0xC0);
+        body.writeShort(60);
+        varint(body, properties.length);
+        body.write(properties);
+        text(body, clientId);
+        text(body, user.getBytes(StandardCharsets.UTF_8));
+        text(body, password.getBytes(StandardCharsets.UTF_8));
+        send(0x10, bytes.toByteArray());
+    }
+
+    private static byte[] packet(int type, byte[] body) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream packet = new DataOutputStream(bytes);
+        packet.writeByte(type);
+        varint(packet, body.length);
+        packet.write(body);
+        return bytes.toByteArray();
+    }
+
+    public void send(int type, byte[] body) throws IOException {
+        send(packet(type, body));
+    }
+
+    private void send(byte[] packets) throws IOException {
+        try {
+            socket.getOutputStream().write(packets);
+        } catch (SocketException e) {
+            // the broker has read enough and closed the connection: reason() tells
+        }
+    }
+
+    /** Sends a SUBSCRIBE to these topic filters at QoS 0. */
+    public void subscribe(String... filters) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream body = new DataOutputStream(bytes);
+        body.writeShort(1);
+        body.writeByte(0);
+        for (String filter : filters) {
+            text(body, filter.getBytes(StandardCharsets.UTF_8));
+            body.writeByte(0);
+        }
+        send(0x82, bytes.toByteArray());
+    }
+
+    /** Sends an UNSUBSCRIBE, then a SUBSCRIBE for each key of {@code filters} with the value as user property. */
+    public void unsubscribeAndSubscribe(String unsubscribed, String property, Map<String, String> filters)
+            throws IOException {
+        ByteArrayOutputStream packets = new ByteArrayOutputStream();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream body = new DataOutputStream(bytes);
+        body.writeShort(1);
+        body.writeByte(0);
+        text(body, unsubscribed.getBytes(StandardCharsets.UTF_8));
+        packets.write(packet(0xA2, bytes.toByteArray()));
+        int packetId = 2;
+        for (Map.Entry<String, String> each : filters.entrySet()) {
+            byte[] subscribe = subscribe(packetId++, userProperties(1, property, each.getValue()), each.getKey(), 0);
+            packets.write(packet(0x82, subscribe));
+        }
+        send(packets.toByteArray());
+    }
+
+    /** Sends a SUBSCRIBE to one topic filter, with this Subscription Options byte. */
+    public void subscribe(byte[] properties, String filter, int options) throws IOException {
+        send(0x82, subscribe(1, properties, filter, options));
+    }
+
+    private static byte[] subscribe(int packetId, byte[] properties, String filter, int options) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream body = new DataOutputStream(bytes);
+        body.writeShort(packetId);
+        varint(body, properties.length);
+        body.write(properties);
+        text(body, filter.getBytes(StandardCharsets.UTF_8));
+        body.writeByte(options);
+        return bytes.toByteArray();
+    }
+
+    /** Connects with a persistent session, calls {@link #publishQos2} with packet id 1, and closes the socket. */
+    public static int inSession(int port, boolean cleanStart, String topic, String entity, String payload)
+            throws IOException {
+        try (RawMqtt client = new RawMqtt(port, "127.0.0.1")) {
+            byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
+            client.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry, cleanStart);
+            if (client.reason() != 0) {
+                throw new IOException("not connected");
+            }
+            return client.publishQos2(1, topic, entity, payload);
+        }
+    }
+
+    /** Publishes at QoS 2. Returns the reason code of the PUBREC, or -1 if the connection ends. */
+    public int publishQos2(int packetId, String topic, String entity, String payload) throws IOException {
+        return publish(QOS_2, packetId, topic, userProperties(1, "entity", entity), payload);
+    }
+
+    /**
+     * Publishes at QoS 1. Returns the reason code of the PUBACK, or -1 if the connection ends.
+     *
+     * @param topic the new topic name of the alias, or empty to use its current topic name
+     */
+    public int publishQos1(String topic, int topicAlias, String entity, String payload) throws IOException {
+        ByteArrayOutputStream properties = new ByteArrayOutputStream();
+        properties.write(new byte[] {0x23, 0, (byte) topicAlias});
+        properties.write(userProperties(1, "entity", entity));
+        return publish(QOS_1, 1, topic, properties.toByteArray(), payload);
+    }
+
+    /** Publishes at QoS 1 or 2 with the DUP flag. Returns the reason code of its acknowledgement. */
+    public int publishAgain(int qos, int packetId, String topic, String entity, String payload) throws IOException {
+        return publish((qos == 1 ? QOS_1 : QOS_2) | DUP, packetId, topic, userProperties(1, "entity", entity), payload);
+    }
+
+    /** Publishes at QoS 1 without waiting for the PUBACK. */
+    public void sendQos1(String topic, String entity, String payload) throws IOException {
+        sendPublish(QOS_1, 1, topic, userProperties(1, "entity", entity), payload);
+    }
+
+    /** Sends a PUBREL, and waits for the PUBCOMP. */
+    public void release(int packetId) throws IOException {
+        send(PUBREL, new byte[] {(byte) (packetId >> 8), (byte) packetId});
+        InputStream in = socket.getInputStream();
+        if (in.read() != PUBCOMP) {
+            throw new IOException("not a PUBCOMP");
+        }
+        in.readNBytes(length(in));
+    }
+
+    private void sendPublish(int type, int packetId, String topic, byte[] properties, String payload)
+            throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream body = new DataOutputStream(bytes);
+        text(body, topic.getBytes(StandardCharsets.UTF_8));
+        body.writeShort(packetId);
+        varint(body, properties.length);
+        body.write(properties);
+        body.write(payload.getBytes(StandardCharsets.UTF_8));
+        send(type, bytes.toByteArray());
+    }
+
+    private int publish(int type, int packetId, String topic, byte[] properties, String payload) throws IOException {
+        sendPublish(type, packetId, topic, properties, payload);
+        InputStream in = socket.getInputStream();
+        if (in.read() != ((type & ~DUP) == QOS_1 ? 0x40 : 0x50)) {
+            return -1;
+        }
+        byte[] acknowledgement = in.readNBytes(length(in));
+        return acknowledgement.length > 2 ? acknowledgement[2] & 0xFF : 0;
+    }
+
+    /** Reads a packet of less than 16 KiB; returns its total size in bytes. */
+    public int receiveSize() throws IOException {
+        InputStream in = socket.getInputStream();
+        in.skipNBytes(1);
+        int length = length(in);
+        in.skipNBytes(length);
+        return length + (length < 128 ? 2 : 3);
+    }
+
+    /** Reads a PUBLISH at QoS 2; returns its packet id. */
+    public byte[] receiveQos2() throws IOException {
+        return receivePublish(QOS_2);
+    }
+
+    /** Reads a PUBLISH at QoS 1; returns its packet id. */
+    public byte[] receiveQos1() throws IOException {
+        return receivePublish(QOS_1);
+    }
+
+    /** Sends a PUBACK. */
+    public void acknowledge(byte[] packetId) throws IOException {
+        send(0x40, packetId);
+    }
+
+    private byte[] receivePublish(int type) throws IOException {
+        InputStream in = socket.getInputStream();
+        if ((in.read() & 0xF6) != type) {
+            throw new IOException("not a PUBLISH at QoS " + (type >> 1 & 3));
+        }
+        byte[] publish = in.readNBytes(length(in));
+        int topicLength = ((publish[0] & 0xFF) << 8) | (publish[1] & 0xFF);
+        return Arrays.copyOfRange(publish, 2 + topicLength, 4 + topicLength);
+    }
+
+    /** Answers a PUBLISH at QoS 2 with an error, after which no PUBREL is to come. */
+    public void refuseQos2() throws IOException {
+        byte[] packetId = receiveQos2();
+        send(PUBREC, new byte[] {packetId[0], packetId[1], (byte) 0x80});
+    }
+
+    /** Takes a PUBLISH at QoS 2 up to its PUBREL, which it leaves unanswered; returns the packet id. */
+    public byte[] receiveUpToPubrel() throws IOException {
+        send(PUBREC, receiveQos2());
+        return receivePubrel();
+    }
+
+    /** Reads a PUBREL; returns its packet id. */
+    public byte[] receivePubrel() throws IOException {
+        InputStream in = socket.getInputStream();
+        if (in.read() != PUBREL) {
+            throw new IOException("not a PUBREL");
+        }
+        return Arrays.copyOf(in.readNBytes(length(in)), 2);
+    }
+
+    /** Answers a PUBREL. */
+    public void complete(byte[] packetId) throws IOException {
+        send(PUBCOMP, packetId);
+    }
+
+    /** Reads a SUBACK. Returns its last {@code count} reason codes, or none if the connection ends. */
+    public List<Integer> granted(int count) throws IOException {
+        InputStream in = socket.getInputStream();
+        if (in.read() != 0x90) {
+            return List.of();
+        }
+        byte[] body = in.readNBytes(length(in));
+        List<Integer> codes = new ArrayList<>();
+        for (int i = body.length - count; i < body.length; i++) {
+            codes.add(body[i] & 0xFF);
+        }
+        return codes;
+    }
+
+    /** Reads a CONNACK or DISCONNECT. Returns its reason code, or -1 if the connection closes first. */
+    public int reason() throws IOException {
+        try {
+            InputStream in = socket.getInputStream();
+            int type = in.read();
+            if (type < 0) {
+                return -1;
+            }
+            byte[] body = in.readNBytes(length(in));
+            return body[type >> 4 == 2 ? 1 : 0] & 0xFF;
+        } catch (SocketTimeoutException e) {
+            throw e;
+        } catch (IOException e) {
+            return -1;
+        }
+    }
+
+    /** Reads the Remaining Length of a packet. */
+    private static int length(InputStream in) throws IOException {
+        int length = 0;
+        for (int shift = 0, next = 0x80; next >= 0x80; shift += 7) {
+            next = in.read();
+            length |= (next & 0x7F) << shift;
+        }
+        return length;
+    }
+
+    /** Encodes {@code count} copies of a user property. */
+    public static byte[] userProperties(int count, String name, String value) {
+        try {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            DataOutputStream body = new DataOutputStream(bytes);
+            for (int i = 0; i < count; i++) {
+                body.writeByte(0x26);
+                text(body, name.getBytes(StandardCharsets.UTF_8));
+                text(body, value.getBytes(StandardCharsets.UTF_8));
+            }
+            return bytes.toByteArray();
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static void text(DataOutputStream out, byte[] text) throws IOException {
+        out.writeShort(text.length);
+        out.write(text);
+    }
+
+    private static void varint(DataOutputStream out, int value) throws IOException {
+        int left = value;
+        do {
+            out.writeByte(left > 0x7F ? (left & 0x7F) | 0x80 : left);
+            left >>>= 7;
+        } while (left > 0);
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
