@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What this edge's uplink is to subscribe to: the interests of this edge and, for a gateway, those of its group. Owned
- * by the journal's thread; the methods for the edge's thread move there themselves.
+ * by the journal's thread; the methods for the edge loop move there themselves.
  */
 final class Demands {
     /** An edge of the group says its interests again so often, and counts as gone after a long silence. */
@@ -45,12 +45,12 @@ final class Demands {
         inAdvance.forEach(each -> own.put(new Demand(SystemTopics.ACCESS, each.id(), each.canonicalText()), 1));
     }
 
-    /** For the edge's thread; a demand that is added twice has to be removed twice. */
+    /** For the edge loop; a demand that is added twice has to be removed twice. */
     void add(Demand demand) {
         thread.execute(() -> count(demand, 1));
     }
 
-    /** For the edge's thread. */
+    /** For the edge loop. */
     void remove(Demand demand) {
         thread.execute(() -> count(demand, -1));
     }
@@ -64,7 +64,7 @@ final class Demands {
         }
     }
 
-    /** For the edge's thread. Completes with the uplink's answer; as granted if there is none to wait for. */
+    /** For the edge loop. Completes with the uplink's answer; as granted if there is none to wait for. */
     CompletableFuture<Verdict> subscribed(Demand demand) {
         CompletableFuture<Verdict> answer = new CompletableFuture<>();
         thread.execute(

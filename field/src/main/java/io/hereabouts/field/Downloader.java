@@ -2,7 +2,8 @@ package io.hereabouts.field;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.overlay.Codec;
@@ -39,7 +40,7 @@ final class Downloader {
     private static final long REPORT_MILLIS = 5_000;
     private static final long RETRY_MILLIS = 30_000;
 
-    private final EdgeRuntime runtime;
+    private final EdgeMetrics edgeMetrics;
     private final JournalThread thread;
     private final JournalStore store;
     private final FieldJournal journal;
@@ -62,7 +63,8 @@ final class Downloader {
     private Set<Demand> refusedBefore = Set.of();
 
     Downloader(
-            EdgeRuntime runtime,
+            EdgeConfig config,
+            EdgeMetrics edgeMetrics,
             JournalThread thread,
             JournalStore store,
             FieldJournal journal,
@@ -70,7 +72,7 @@ final class Downloader {
             Demands demands,
             UplinkConnection connection,
             FieldMetrics metrics) {
-        this.runtime = runtime;
+        this.edgeMetrics = edgeMetrics;
         this.thread = thread;
         this.store = store;
         this.journal = journal;
@@ -78,7 +80,7 @@ final class Downloader {
         this.demands = demands;
         this.connection = connection;
         this.metrics = metrics;
-        this.names = runtime.config().names();
+        this.names = config.names();
         store.value(SUBSCRIBED, Filter[].class)
                 .ifPresent(filters -> Stream.of(filters).map(Demand::of).forEach(inSession::add));
     }
@@ -201,7 +203,7 @@ final class Downloader {
         // A live message of QoS 0 must not overtake a retained message of QoS 1.
         storeReceived();
         if (!store(publish)) {
-            runtime.metrics().dropped(DropReason.REFUSED, 0);
+            edgeMetrics.dropped(DropReason.REFUSED, 0);
         }
         publish.acknowledge();
     }
@@ -223,7 +225,7 @@ final class Downloader {
                 metrics.downloaded.increment();
             }
         } catch (UndecodableException e) {
-            runtime.metrics().ignored("undecodable");
+            edgeMetrics.ignored("undecodable");
             LOG.warn("Skipping a message from the uplink: {}", e.getMessage());
         }
         return true;

@@ -26,7 +26,6 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -132,9 +131,7 @@ public record FieldConfig(
                 settings.edge().locateEntities().isEmpty(),
                 "edge.locate-entities needs the world model, which a field edge does not have");
         // Kafka is never contacted, and no session of another edge adopted
-        return EdgeConfig.builder(id, settings, KafkaConnection.to("unused:0"))
-                .adoptAfter(ChronoUnit.MILLENNIA.getDuration())
-                .build();
+        return EdgeConfig.of(id, settings, KafkaConnection.to("unused:0")).withoutAdoption();
     }
 
     private static UplinkConfig uplink(StackSettings.Field field) throws InvalidSettingsException {

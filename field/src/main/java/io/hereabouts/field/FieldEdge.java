@@ -2,6 +2,7 @@ package io.hereabouts.field;
 
 import io.hereabouts.bridge.Broker;
 import io.hereabouts.bridge.admin.EdgeRoutes;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.LogPosition;
@@ -11,11 +12,13 @@ import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.runtime.ops.HealthCheck;
@@ -43,7 +46,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     private final FieldConfig config;
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeLoop loop;
     private final JournalStore store;
     private final JournalThread thread;
     private final StoredMembers members;
@@ -57,28 +61,33 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private volatile FieldStatus lastStatus;
 
     /** Until the sessions are restored, the journal's thread runs nothing and this one reads the journal. */
-    private FieldEdge(FieldConfig config, EdgeRuntime runtime, FieldMetrics metrics) throws InterruptedException {
+    private FieldEdge(FieldConfig config, EdgeLifecycle lifecycle, MeterRegistry registry) throws InterruptedException {
+        EdgeConfig edgeConfig = config.edge();
+        var edgeMetrics = new EdgeMetrics(edgeConfig.edge(), registry);
+        var metrics = new FieldMetrics(registry);
         this.config = config;
-        this.runtime = runtime;
-        var devices = new Devices(runtime);
+        this.lifecycle = lifecycle;
+        this.loop = lifecycle.loop();
+        var devices = new Devices(lifecycle, edgeConfig, edgeMetrics);
         this.store = new JournalStore(config.directory().resolve("journal"));
-        this.thread = runtime.own(new JournalThread(runtime, store));
+        this.thread = lifecycle.own(new JournalThread(lifecycle, edgeConfig, store));
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());
-        var journal = new FieldJournal(store, space, runtime);
+        var journal = new FieldJournal(store, space, edgeConfig, loop, edgeMetrics);
         this.members = new StoredMembers(journal);
-        var demands = new Demands(thread, runtime.clock(), config.neighborhoods());
-        this.gateways = new Gateways(runtime, journal, store);
-        this.uplink = new Uplink(config, runtime, thread, store, journal, members, demands, gateways, metrics);
-        var table = new SessionTable(
-                new ClientLocations(config.edge().publish().locations().maxAge()));
-        var router = new LocalRouter(runtime, table, members, demands, gateways::isAnyOnline);
+        var demands = new Demands(thread, loop.clock(), config.neighborhoods());
+        this.gateways = new Gateways(edgeConfig, loop, journal, store);
+        this.uplink = new Uplink(
+                config, edgeConfig, edgeMetrics, thread, store, journal, members, demands, gateways, metrics);
+        var table = new ClientAttributes(
+                new ClientLocations(config.edge().edgeSettings().locationMaxAge()));
+        var router = new LocalRouter(edgeConfig, loop, edgeMetrics, table, members, demands, gateways::isAnyOnline);
         var subscriptions = router.subscriptions;
-        var stored = new JournalSessions(runtime, thread, store);
-        var log = new JournalLog(runtime, thread, store, router);
-        var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), new CpuQuotas());
-        var shared = SharedSubscriptions.local(runtime, stored.peers(), fanOut, subscriptions, log);
-        var outboxes = new Outboxes(config.edge(), runtime.metrics(), runtime.clock(), log, fanOut, shared);
-        var retained = new RetainedMessages(runtime, journal, log, router, outboxes);
+        var stored = new JournalSessions(edgeConfig, loop, thread, store);
+        var log = new JournalLog(edgeConfig, loop, thread, store, router);
+        var fanOut = new FanOut(subscriptions.table(), table, edgeMetrics, new CpuQuotas());
+        var shared = SharedSubscriptions.local(loop, edgeMetrics, stored.peers(), fanOut, subscriptions, log);
+        var outboxes = new Outboxes(config.edge(), edgeMetrics, loop.clock(), log, fanOut, shared);
+        var retained = new RetainedMessages(edgeConfig, loop, edgeMetrics, journal, log, router, outboxes);
         var position = stored.checkpoint()
                 .orElseGet(() -> new LogPosition(config.edge().edge(), store.end(), new Watermarks()));
         var dispatcher = new DeliveryDispatcher(
@@ -89,16 +98,25 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 List.of(shared),
                 new DeliveryDispatcher.Start(position, store.end()));
         var security = Security.withMembers(
-                runtime, subscriptions, (neighborhood, entity) -> members.contains(neighborhood, entity.value()));
+                lifecycle,
+                edgeConfig,
+                loop,
+                edgeMetrics,
+                subscriptions,
+                (neighborhood, entity) -> members.contains(neighborhood, entity.value()));
         var sink = new JournalSink(thread, journal, space);
-        var publishing = new Publishing(runtime, () -> false, sink, sink, entity -> true);
+        var publishing = new Publishing(lifecycle, edgeConfig, edgeMetrics, () -> false, sink, sink, entity -> true);
         space.dispatched(position.offset());
         space.check();
         this.lastStatus = status(Optional.empty());
         this.group = config.group()
-                .map(settings -> new GroupMember(settings, runtime, thread, store, journal, demands, metrics));
+                .map(settings -> new GroupMember(
+                        settings, lifecycle, edgeConfig, loop, thread, store, journal, demands, metrics));
         var broker = new Broker(
-                runtime,
+                lifecycle,
+                edgeConfig,
+                loop,
+                edgeMetrics,
                 devices,
                 security,
                 publishing,
@@ -112,22 +130,28 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         router.addStatusListener(broker.statuses());
         group.ifPresent(member -> {
             var roaming = new Roaming(
-                    runtime, thread, store, journal, member, broker.sessions().transfer(), () -> dispatcher
-                            .position()
-                            .offset());
+                    edgeConfig,
+                    loop,
+                    edgeMetrics,
+                    thread,
+                    store,
+                    journal,
+                    member,
+                    broker.sessions().transfer(),
+                    () -> dispatcher.position().offset());
             thread.execute(() -> {
                 member.start();
-                runtime.loop().execute(roaming::start);
+                loop.execute(roaming::start);
             });
         });
-        runtime.afterStart(() -> thread.execute(() -> start(log, dispatcher, retained)));
-        runtime.own(() -> CompletableFuture.runAsync(uplink::stop, thread).join());
-        runtime.every(Peers.ROUND, () -> {
+        lifecycle.afterStart(() -> thread.execute(() -> start(log, dispatcher, retained)));
+        lifecycle.own(() -> CompletableFuture.runAsync(uplink::stop, thread).join());
+        loop.every(Peers.ROUND, () -> {
             long needed = Math.min(stored.lowestNeeded(), dispatcher.lowestNeeded());
             thread.execute(() -> space.needed(needed));
         });
-        runtime.watch(space);
-        FieldMetrics.gauges(runtime, () -> lastStatus);
+        lifecycle.watch(space);
+        FieldMetrics.gauges(edgeMetrics, () -> lastStatus);
         this.routes = broker.routes(Optional.empty());
         this.hivemq = broker.start(Optional.empty());
     }
@@ -136,7 +160,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         boolean replicates = group.filter(member -> member.replicates).isPresent();
         thread.inEachCommit(uplink::advance);
         log.feed(dispatcher, retained, space);
-        thread.every(EdgeRuntime.TICK, () -> {
+        thread.every(EdgeLoop.TICK, () -> {
             space.check();
             gateways.tick(replicates);
         });
@@ -151,14 +175,14 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
      */
     public static FieldEdge launch(FieldConfig config, MeterRegistry registry, Clock clock)
             throws InterruptedException {
-        config.edge().mqtt().listeners().requireFree();
-        EdgeRuntime runtime = new EdgeRuntime(config.edge(), registry, clock);
+        config.edge().listeners().requireFree();
+        var lifecycle = new EdgeLifecycle(config.edge().edge(), clock);
         try {
-            FieldEdge edge = new FieldEdge(config, runtime, new FieldMetrics(registry));
-            runtime.closeWhenFenced();
+            FieldEdge edge = new FieldEdge(config, lifecycle, registry);
+            lifecycle.closeWhenFenced();
             return edge;
         } catch (InterruptedException | RuntimeException e) {
-            runtime.close();
+            lifecycle.close();
             throw e;
         }
     }
@@ -215,28 +239,28 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     }
 
     private long age(long time) {
-        return time == 0 ? -1 : Math.max(0, runtime.now() - time) / 1_000;
+        return time == 0 ? -1 : Math.max(0, loop.now() - time) / 1_000;
     }
 
     /** Completes with the reason when the field edge stops by itself, which it does after an unexpected error. */
     public CompletionStage<String> end() {
-        return runtime.end();
+        return lifecycle.end();
     }
 
     /** Dead if one of its threads has died, or its journal has failed for another reason than space. */
     @Override
     public Optional<String> dead() {
-        return runtime.dead();
+        return lifecycle.dead();
     }
 
     /** Not ready while its journal is full; the uplink does not matter. */
     @Override
     public List<String> notReady() {
-        return runtime.notReady();
+        return lifecycle.notReady();
     }
 
     @Override
     public void close() {
-        runtime.close();
+        lifecycle.close();
     }
 }

@@ -1,7 +1,9 @@
 package io.hereabouts.field;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Message;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.overlay.Codec;
 import io.hereabouts.overlay.Entry;
@@ -68,7 +70,9 @@ final class FieldJournal implements Journal {
 
     private final JournalStore store;
     private final JournalSpace space;
-    private final EdgeRuntime runtime;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final SecureRandom random = new SecureRandom();
 
     private final List<Consumer<Entry>> listeners = new CopyOnWriteArrayList<>();
@@ -82,13 +86,15 @@ final class FieldJournal implements Journal {
     private long sequence;
 
     /** A journal that was another edge's begins new runs, since that one may go on with its own. */
-    FieldJournal(JournalStore store, JournalSpace space, EdgeRuntime runtime) {
+    FieldJournal(JournalStore store, JournalSpace space, EdgeConfig config, EdgeLoop loop, EdgeMetrics metrics) {
         this.store = store;
         this.space = space;
-        this.runtime = runtime;
-        this.retainedMemory = new SharedBudget(runtime.config().publish().retainedBytes());
+        this.config = config;
+        this.loop = loop;
+        this.metrics = metrics;
+        this.retainedMemory = new SharedBudget(config.edgeSettings().retainedBytes());
         store.value(IDENTITY, Owner.class)
-                .filter(owner -> owner.edge.equals(runtime.config().edge().value()))
+                .filter(owner -> owner.edge.equals(config.edge().value()))
                 .ifPresentOrElse(owner -> run = owner.run, this::beginRuns);
         forEachRetained(row -> account(row.pin(), row.entry()));
     }
@@ -97,8 +103,7 @@ final class FieldJournal implements Journal {
     private void beginRuns() {
         epoch = random.nextLong() | 1;
         run = random.nextInt(Integer.MAX_VALUE) & ~1;
-        store.put(
-                Map.of(IDENTITY, Codec.encode(new Owner(runtime.config().edge().value(), run))), /* durable= */ true);
+        store.put(Map.of(IDENTITY, Codec.encode(new Owner(config.edge().value(), run))), /* durable= */ true);
     }
 
     /** The run of its own clients' publications. */
@@ -133,7 +138,7 @@ final class FieldJournal implements Journal {
         Publication publication = check(relayed);
         String id = idOf(relayed, publication);
         if (id.isEmpty()) {
-            runtime.metrics().duplicate();
+            metrics.duplicate();
             return true;
         }
         return store(own(run + 1, publication.getTopic(), 0, Framing.encode(relayed)), relayed, publication, id);
@@ -176,7 +181,7 @@ final class FieldJournal implements Journal {
                 }
             } catch (UndecodableException e) {
                 // An earlier version has stored it under wider limits, and this version does not deliver it.
-                runtime.metrics().ignored("undecodable");
+                metrics.ignored("undecodable");
             }
         }
     }
@@ -202,9 +207,9 @@ final class FieldJournal implements Journal {
             if (!id.isEmpty()) {
                 return store(entry, relayed, publication, id);
             }
-            runtime.metrics().duplicate();
+            metrics.duplicate();
         } catch (UndecodableException e) {
-            runtime.metrics().ignored("undecodable");
+            metrics.ignored("undecodable");
         }
         return store(entry, "", "", false);
     }
@@ -253,7 +258,7 @@ final class FieldJournal implements Journal {
     }
 
     private boolean store(Entry entry, String id, String pin, boolean isPinned) {
-        boolean stored = store.append(new JournalStore.Row(store.end(), entry, runtime.now(), id, pin), isPinned);
+        boolean stored = store.append(new JournalStore.Row(store.end(), entry, loop.now(), id, pin), isPinned);
         space.written(entry.body().length);
         if (stored) {
             listeners.forEach(listener -> listener.accept(entry));
@@ -268,7 +273,7 @@ final class FieldJournal implements Journal {
     /** Whether there is memory to retain a publication of this size. */
     private boolean canRetain(RetainedKey key, int bytes) {
         return retainedBytes.get() - retained.getOrDefault(pin(key), Charge.NONE).bytes + memory(bytes)
-                <= runtime.config().publish().retainedBytes();
+                <= config.edgeSettings().retainedBytes();
     }
 
     /** By how many bytes the user's retained memory would grow with a publication of this size. Thread-safe. */
@@ -321,7 +326,7 @@ final class FieldJournal implements Journal {
             if (relayed == null || relayed.getExpiresIn() == null) {
                 return entry;
             }
-            long remaining = relayed.getExpiresIn() - Math.max(0, runtime.now() - row.receivedAt());
+            long remaining = relayed.getExpiresIn() - Math.max(0, loop.now() - row.receivedAt());
             return new Entry(
                     entry.run(),
                     entry.counter(),
@@ -423,7 +428,7 @@ final class FieldJournal implements Journal {
     /** When the present state of a key was appended, milliseconds since 1970; now if there is none. */
     long receivedAt(String key) {
         JournalStore.Row row = store.pinned(STATE + key);
-        return row == null ? runtime.now() : row.receivedAt();
+        return row == null ? loop.now() : row.receivedAt();
     }
 
     /** Passes on the state under a prefix, now and at each change: the rest of its key, and its body. */
@@ -433,7 +438,7 @@ final class FieldJournal implements Journal {
                 try {
                     each.accept(entry.name().substring(prefix.length()), entry.body());
                 } catch (IllegalArgumentException e) {
-                    runtime.metrics().ignored("undecodable");
+                    metrics.ignored("undecodable");
                 }
             }
         };

@@ -1,6 +1,6 @@
 package io.hereabouts.field;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
@@ -21,27 +21,27 @@ final class FieldMetrics {
         this.lost = registry.counter("hereabouts.field.overlay.lost");
     }
 
-    static void gauges(EdgeRuntime runtime, Supplier<FieldStatus> status) {
-        runtime.gauge("hereabouts.field.backlog", () -> status.get().journal().backlog());
-        runtime.gauge(
+    static void gauges(EdgeMetrics metrics, Supplier<FieldStatus> status) {
+        metrics.gauge("hereabouts.field.backlog", () -> status.get().journal().backlog());
+        metrics.gauge(
                 "hereabouts.field.backlog.bytes", () -> status.get().journal().backlogBytes());
-        runtime.gauge(
+        metrics.gauge(
                 "hereabouts.field.journal.bytes", () -> status.get().journal().bytes());
-        runtime.gauge(
+        metrics.gauge(
                 "hereabouts.field.journal.damaged",
                 () -> status.get().journal().damage().size());
-        runtime.gauge(
+        metrics.gauge(
                 "hereabouts.field.uplink.connected", () -> status.get().uplink().connected() ? 1 : 0);
-        runtime.gauge(
+        metrics.gauge(
                 "hereabouts.field.uplink.refused.subscriptions",
                 () -> status.get().uplink().refusedSubscriptions().size());
-        runtime.gauge(
+        metrics.gauge(
                 "hereabouts.field.contact.age.seconds",
                 () -> status.get().uplink().contactAgeSeconds());
-        runtime.gauge(
+        metrics.gauge(
                 "hereabouts.field.members.age.seconds",
                 () -> status.get().members().ageSeconds());
-        runtime.gauge(
+        metrics.gauge(
                 "hereabouts.field.overlay.peers",
                 () -> status.get().overlay().peers().size());
     }

@@ -1,6 +1,7 @@
 package io.hereabouts.field;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.overlay.Codec;
 import io.hereabouts.overlay.VersionVector;
 import java.util.List;
@@ -35,7 +36,7 @@ final class Gateways {
 
     private record Peer(int run, long heardAt) {}
 
-    private final EdgeRuntime runtime;
+    private final EdgeLoop loop;
     private final FieldJournal journal;
     private final JournalStore store;
     private final String self;
@@ -48,11 +49,11 @@ final class Gateways {
     private boolean isOnline;
     private volatile boolean isAnyOnline;
 
-    Gateways(EdgeRuntime runtime, FieldJournal journal, JournalStore store) {
-        this.runtime = runtime;
+    Gateways(EdgeConfig config, EdgeLoop loop, FieldJournal journal, JournalStore store) {
+        this.loop = loop;
         this.journal = journal;
         this.store = store;
-        this.self = runtime.config().edge().value();
+        this.self = config.edge().value();
         this.contact = new Contact(0, 0);
         journal.followState(PREFIX, (edge, body) -> heard(edge, Codec.decode(body, State.class)));
         // what was stored says nothing about now
@@ -67,7 +68,7 @@ final class Gateways {
         state.uploaded.runs().forEach(run -> journal.uploaded(run, state.uploaded.get(run)));
         if (state.online && !edge.equals(self)) {
             online.put(edge, new Peer(state.run, JournalThread.ticks()));
-            contact = new Contact(contact.own, runtime.now());
+            contact = new Contact(contact.own, loop.now());
             isAnyOnline = true;
         } else {
             online.remove(edge);
@@ -76,7 +77,7 @@ final class Gateways {
 
     /** This edge's uplink has answered. */
     void contact() {
-        contact = new Contact(runtime.now(), runtime.now());
+        contact = new Contact(loop.now(), loop.now());
         onlineSince = isOnline ? onlineSince : JournalThread.ticks();
         isOnline = true;
         isAnyOnline = true;

@@ -1,6 +1,8 @@
 package io.hereabouts.field;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.overlay.Entry;
 import io.hereabouts.overlay.Filter;
 import io.hereabouts.overlay.Message;
@@ -71,13 +73,15 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
     /** @throws IllegalStateException if the port is in use */
     GroupMember(
             FieldConfig.Group config,
-            EdgeRuntime runtime,
+            EdgeLifecycle lifecycle,
+            EdgeConfig edgeConfig,
+            EdgeLoop loop,
             JournalThread thread,
             JournalStore store,
             FieldJournal journal,
             Demands demands,
             FieldMetrics metrics) {
-        String id = runtime.config().edge().value();
+        String id = edgeConfig.edge().value();
         this.thread = thread;
         this.store = store;
         this.journal = journal;
@@ -87,9 +91,9 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
         this.replicates = config.protocol() == StackSettings.OverlayProtocol.REPLICATE;
         this.protocol = replicates
                 ? new Replicate(journal, this, this, new SplittableRandom(), BATCH_BYTES)
-                : new Mft(id, runtime.now(), this, this, new SplittableRandom());
+                : new Mft(id, loop.now(), this, this, new SplittableRandom());
         try {
-            this.transport = runtime.own(new Transport(config.transport(), new Events()));
+            this.transport = lifecycle.own(new Transport(config.transport(), new Events()));
         } catch (IOException e) {
             throw new IllegalStateException(
                     "Cannot listen on port " + config.transport().port() + ": " + e.getMessage() + "; set overlay.port",
@@ -110,7 +114,7 @@ final class GroupMember implements Protocol.Host, Protocol.Network {
                 appended.add(entry);
             }
         });
-        thread.every(EdgeRuntime.TICK, this::tick);
+        thread.every(EdgeLoop.TICK, this::tick);
         thread.inEachCommit(this::advance);
     }
 

@@ -2,13 +2,14 @@ package io.hereabouts.field;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The journal as the log that sessions are served from. A publication is routed whenever it is read, by the interests
  * of that time, so a session that comes from another edge finds what it has missed. To watermarks, each run is a
- * partition. Owned by the edge's thread.
+ * partition. Owned by the edge loop.
  */
 final class JournalLog implements DeliveryLog {
     /** Of the filters and the publications; a field edge has no other. */
@@ -56,7 +57,8 @@ final class JournalLog implements DeliveryLog {
 
     private record Waiter(long offset, CompletableFuture<Void> dispatched) {}
 
-    private final EdgeRuntime runtime;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
     private final JournalThread thread;
     private final JournalStore store;
     private final LocalRouter router;
@@ -66,8 +68,9 @@ final class JournalLog implements DeliveryLog {
     private long fed;
     private boolean feeding;
 
-    JournalLog(EdgeRuntime runtime, JournalThread thread, JournalStore store, LocalRouter router) {
-        this.runtime = runtime;
+    JournalLog(EdgeConfig config, EdgeLoop loop, JournalThread thread, JournalStore store, LocalRouter router) {
+        this.config = config;
+        this.loop = loop;
         this.thread = thread;
         this.store = store;
         this.router = router;
@@ -116,7 +119,7 @@ final class JournalLog implements DeliveryLog {
             }
             Rows rows = rows(fed);
             feeding = true;
-            thread.afterSync(() -> runtime.loop().execute(() -> {
+            thread.afterSync(() -> loop.execute(() -> {
                 try {
                     rows.parsed.forEach(each -> dispatch(each, dispatcher, retained));
                 } finally {
@@ -155,13 +158,13 @@ final class JournalLog implements DeliveryLog {
             retained.put(parsed, routed(parsed, handles));
         }
         if (!handles.isEmpty()) {
-            dispatcher.dispatch(routed(parsed, handles), runtime.now());
+            dispatcher.dispatch(routed(parsed, handles), loop.now());
         } else if (!recipient.isEmpty()) {
             Routed routed = routed(parsed, handles);
             Outboxes outboxes = dispatcher.outboxes();
             outboxes.fanOut()
                     .expand(router.handles(parsed), routed, recipient)
-                    .forEach(each -> outboxes.offer(each, routed.ref(), routed.message(), runtime.now()));
+                    .forEach(each -> outboxes.offer(each, routed.ref(), routed.message(), loop.now()));
         }
     }
 
@@ -195,7 +198,7 @@ final class JournalLog implements DeliveryLog {
         List<JournalStore.Row> rows = store.read(offset, BATCH_BYTES);
         return new Rows(
                 rows.stream()
-                        .flatMap(row -> parse(row, runtime.config().names()).stream())
+                        .flatMap(row -> parse(row, config.names()).stream())
                         .toList(),
                 rows.isEmpty()
                         ? Math.max(offset, store.end())
@@ -212,13 +215,12 @@ final class JournalLog implements DeliveryLog {
         CompletableFuture<Batch> batch = new CompletableFuture<>();
         thread.execute(() -> {
             Rows rows = rows(offset);
-            thread.afterSync(() -> runtime.loop()
-                    .execute(() -> batch.complete(new Batch(
-                            offset,
-                            rows.next,
-                            rows.parsed.stream()
-                                    .map(each -> record(each, delivery(each, handles(each))))
-                                    .toList()))));
+            thread.afterSync(() -> loop.execute(() -> batch.complete(new Batch(
+                    offset,
+                    rows.next,
+                    rows.parsed.stream()
+                            .map(each -> record(each, delivery(each, handles(each))))
+                            .toList()))));
         });
         return batch;
     }
@@ -226,7 +228,7 @@ final class JournalLog implements DeliveryLog {
     /** Sessions follow no other edge's log, but those of this journal under an earlier edge id. */
     @Override
     public CompletableFuture<Long> cut(EdgeId edge) {
-        return runtime.loop().submit(() -> 0L);
+        return loop.submit(() -> 0L);
     }
 
     /** The journal is trimmed by its size, since peers and moving sessions need it too. */

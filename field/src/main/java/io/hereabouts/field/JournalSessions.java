@@ -2,12 +2,13 @@ package io.hereabouts.field;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.SessionLog;
 import io.hereabouts.bridge.session.SessionStore;
 import io.hereabouts.overlay.Codec;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +29,7 @@ final class JournalSessions implements SessionStore {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Stored(long number, long time, byte[] key, byte[] value) {}
 
-    private final EdgeRuntime runtime;
+    private final EdgeLoop loop;
     private final JournalThread thread;
     private final JournalStore store;
     private final Peers peers;
@@ -39,12 +40,12 @@ final class JournalSessions implements SessionStore {
     private long number;
 
     /** Reads the sessions; to be called before the journal's thread runs anything. */
-    JournalSessions(EdgeRuntime runtime, JournalThread thread, JournalStore store) {
-        SessionRegistry registry = new SessionRegistry();
-        this.runtime = runtime;
+    JournalSessions(EdgeConfig config, EdgeLoop loop, JournalThread thread, JournalStore store) {
+        StoredSessions registry = new StoredSessions();
+        this.loop = loop;
         this.thread = thread;
         this.store = store;
-        this.peers = new Peers(runtime.config().edge(), registry);
+        this.peers = new Peers(config.edge(), registry);
         store.values(PREFIX, Stored.class).stream()
                 .sorted(Comparator.comparingLong(Stored::number))
                 .forEach(each -> {
@@ -71,7 +72,7 @@ final class JournalSessions implements SessionStore {
         return entries -> thread.execute(() -> unwritten.add(entries));
     }
 
-    /** The lowest offset of the journal that a stored session needs. For the edge's thread. */
+    /** The lowest offset of the journal that a stored session needs. For the edge loop. */
     long lowestNeeded() {
         return Math.min(
                 peers.checkpoint(peers.self().value())
@@ -85,7 +86,7 @@ final class JournalSessions implements SessionStore {
         while (!unwritten.isEmpty() && !followers.isEmpty()) {
             List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
             Map<String, byte @Nullable []> values = new HashMap<>();
-            long now = runtime.now();
+            long now = loop.now();
             for (SessionLog.Entry entry : unwritten.element()) {
                 byte[] key = entry.key().bytes();
                 records.add(JournalLog.record(++number, now, key, entry.value()));
@@ -97,8 +98,8 @@ final class JournalSessions implements SessionStore {
                 return;
             }
             unwritten.remove();
-            thread.afterSync(() -> records.forEach(
-                    record -> runtime.loop().execute(() -> followers.forEach(each -> each.accept(record)))));
+            thread.afterSync(() ->
+                    records.forEach(record -> loop.execute(() -> followers.forEach(each -> each.accept(record)))));
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.hereabouts.field;
 
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -26,10 +27,10 @@ final class JournalThread implements Executor, AutoCloseable {
     private volatile boolean closed;
 
     /** Closes the store when it is closed. */
-    JournalThread(EdgeRuntime runtime, JournalStore store) {
-        this.loop = new EdgeLoop(runtime.clientId("journal"), error -> {
+    JournalThread(EdgeLifecycle lifecycle, EdgeConfig config, JournalStore store) {
+        this.loop = new EdgeLoop(config.clientId("journal"), lifecycle.loop().clock(), error -> {
             failed = true;
-            runtime.fail(error);
+            lifecycle.fail(error);
         });
         this.store = store;
     }

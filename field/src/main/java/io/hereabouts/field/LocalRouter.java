@@ -1,10 +1,11 @@
 package io.hereabouts.field;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.model.geofence.Geofence;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What resolvers and routers are to an ordinary edge: makes interests active, and finds those that a publication is
  * for. An interest is active here at once if its members are stored. While the uplink answers, that waits a moment for
- * the uplink's SUBACK, so that nothing from Kafka is missed either. Owned by the edge's thread.
+ * the uplink's SUBACK, so that nothing from Kafka is missed either. Owned by the edge loop.
  */
 final class LocalRouter implements Subscriptions.Requests {
     private static final long UPLINK_MILLIS = 1_500;
@@ -52,7 +53,8 @@ final class LocalRouter implements Subscriptions.Requests {
     final Subscriptions subscriptions;
 
     private final List<StatusTopics> statusListeners = new CopyOnWriteArrayList<>();
-    private final EdgeRuntime runtime;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final StoredMembers members;
     private final Demands demands;
     private final BooleanSupplier inContact;
@@ -62,28 +64,31 @@ final class LocalRouter implements Subscriptions.Requests {
 
     /** @param inContact whether this edge or a gateway has an uplink now; thread-safe */
     LocalRouter(
-            EdgeRuntime runtime,
-            SessionTable sessions,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            ClientAttributes sessions,
             StoredMembers members,
             Demands demands,
             BooleanSupplier inContact) {
-        this.runtime = runtime;
+        this.loop = loop;
+        this.metrics = metrics;
         this.members = members;
         this.demands = demands;
         this.inContact = inContact;
         this.subscriptions = new Subscriptions(
-                runtime.config().edge(),
+                config.edge(),
                 this,
                 sessions,
                 List.of(JournalLog.GENERATION),
-                runtime.config().timing().retry().toMillis(),
+                config.tuning().retry().toMillis(),
                 0);
-        members.onChange(() -> runtime.loop().execute(this::advance));
-        runtime.every(EdgeRuntime.TICK, () -> subscriptions.tick(runtime.now()));
-        runtime.every(EdgeRuntime.TICK, this::advance);
-        runtime.every(Peers.ROUND, () -> subscriptions.neighborhoods().forEach(this::publishStatus));
-        runtime.sampledGauge("hereabouts.edge.subscriptions", subscriptions.table()::size);
-        runtime.sampledGauge("hereabouts.edge.interests", subscriptions::interestCount);
+        members.onChange(() -> loop.execute(this::advance));
+        loop.every(EdgeLoop.TICK, () -> subscriptions.tick(loop.now()));
+        loop.every(EdgeLoop.TICK, this::advance);
+        loop.every(Peers.ROUND, () -> subscriptions.neighborhoods().forEach(this::publishStatus));
+        metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", subscriptions.table()::size);
+        metrics.sampledGauge(loop, "hereabouts.edge.interests", subscriptions::interestCount);
     }
 
     /** Reports the status of each neighborhood to the listener, once a second and whenever one is subscribed to. */
@@ -95,13 +100,12 @@ final class LocalRouter implements Subscriptions.Requests {
     public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
         boolean moving = NeighborhoodDescriptor.isMoving(descriptor);
         if (moving || Geofence.OfEntity.ofCanonical(descriptor).isPresent()) {
-            runtime.loop()
-                    .execute(() -> answer(
-                            requestId,
-                            ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
-                            moving
-                                    ? "neighborhood: a field edge has no world model for a moving stage"
-                                    : "geofence: a field edge has no world model for ENTITY"));
+            loop.execute(() -> answer(
+                    requestId,
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                    moving
+                            ? "neighborhood: a field edge has no world model for a moving stage"
+                            : "geofence: a field edge has no world model for ENTITY"));
             return;
         }
         Request request = new Request(interest);
@@ -124,7 +128,7 @@ final class LocalRouter implements Subscriptions.Requests {
                             request.uplink = verdict;
                             advance(requestId, request);
                         },
-                        runtime.loop()));
+                        loop));
     }
 
     @Override
@@ -194,7 +198,7 @@ final class LocalRouter implements Subscriptions.Requests {
                 }
             }
         } catch (UndecodableException e) {
-            runtime.metrics().ignored("undecodable");
+            metrics.ignored("undecodable");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.field;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.RecordRef;
@@ -7,7 +8,8 @@ import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.retained.RetainedIndex;
 import io.hereabouts.bridge.retained.RetainedMessage;
 import io.hereabouts.bridge.retained.RetainedSender;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -48,22 +50,29 @@ final class RetainedMessages implements RetainedSource {
         }
     }
 
-    private final EdgeRuntime runtime;
+    private final EdgeLoop loop;
     private final JournalLog log;
     private final LocalRouter router;
     private final Outboxes outboxes;
     private final RetainedIndex<Retained> byKey = new RetainedIndex<>();
 
     /** To be called before the journal's thread runs anything. */
-    RetainedMessages(EdgeRuntime runtime, FieldJournal journal, JournalLog log, LocalRouter router, Outboxes outboxes) {
+    RetainedMessages(
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            FieldJournal journal,
+            JournalLog log,
+            LocalRouter router,
+            Outboxes outboxes) {
         this.log = log;
-        this.runtime = runtime;
+        this.loop = loop;
         this.router = router;
         this.outboxes = outboxes;
-        journal.forEachRetained(row -> JournalLog.parse(row, runtime.config().names())
+        journal.forEachRetained(row -> JournalLog.parse(row, config.names())
                 .ifPresent(
                         parsed -> byKey.put(key(parsed), new Retained(parsed, JournalLog.routed(parsed, List.of())))));
-        runtime.sampledGauge("hereabouts.edge.retained", byKey::size);
+        metrics.sampledGauge(loop, "hereabouts.edge.retained", byKey::size);
     }
 
     private static RetainedKey key(JournalLog.Parsed parsed) {
@@ -111,13 +120,13 @@ final class RetainedMessages implements RetainedSource {
                         dispatched -> new RetainedSender(
                                 table,
                                 outboxes,
-                                runtime.loop(),
+                                loop,
                                 served -> wanting.remove(served.key()) ? matching(served) : List.of()),
-                        runtime.loop());
+                        loop);
     }
 
     private List<Retained> matching(Subscription subscription) {
-        long now = runtime.now();
+        long now = loop.now();
         return byKey.matching(subscription.topicFilter(), Integer.MAX_VALUE).stream()
                 .filter(each -> each.ref().expiresAt() > now && router.isIn(subscription.neighborhood(), each.parsed))
                 .sorted(Comparator.comparingLong(each -> each.ref().offset()))
@@ -126,10 +135,10 @@ final class RetainedMessages implements RetainedSource {
 
     private void offer(Subscription subscription, Retained retained) {
         Routed routed = retained.routed;
-        if (routed.ref().expiresAt() > runtime.now()) {
+        if (routed.ref().expiresAt() > loop.now()) {
             outboxes.fanOut()
                     .retained(subscription, routed.message())
-                    .ifPresent(recipient -> outboxes.offer(recipient, routed.ref(), routed.message(), runtime.now()));
+                    .ifPresent(recipient -> outboxes.offer(recipient, routed.ref(), routed.message(), loop.now()));
         }
     }
 }

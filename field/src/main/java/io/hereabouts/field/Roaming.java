@@ -1,8 +1,9 @@
 package io.hereabouts.field;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionTransfer;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -14,7 +15,7 @@ import io.hereabouts.overlay.Codec;
 import io.hereabouts.overlay.Entry;
 import io.hereabouts.overlay.Filter;
 import io.hereabouts.overlay.VersionVector;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.avro.StoredSubscription;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * claims it, and the one that had it ends its own.
  *
  * <p>With {@code replicate} each edge has what the client missed, and the old one says in the journal how far the
- * client has come, as a version vector. With {@code mft} the old edge replays what waited. Owned by the edge's thread.
+ * client has come, as a version vector. With {@code mft} the old edge replays what waited. Owned by the edge loop.
  */
 final class Roaming implements SessionTransfer.Listener {
     private static final String CURSOR = "cursor/";
@@ -75,7 +76,9 @@ final class Roaming implements SessionTransfer.Listener {
     private final JournalThread thread;
     private final JournalStore store;
     private final FieldJournal journal;
-    private final EdgeRuntime runtime;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final GroupMember group;
     private final SessionTransfer sessions;
     private final LongSupplier dispatched;
@@ -90,7 +93,9 @@ final class Roaming implements SessionTransfer.Listener {
 
     /** @param dispatched the offset up to which the journal has been delivered from */
     Roaming(
-            EdgeRuntime runtime,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
             JournalThread thread,
             JournalStore store,
             FieldJournal journal,
@@ -100,21 +105,23 @@ final class Roaming implements SessionTransfer.Listener {
         this.thread = thread;
         this.store = store;
         this.journal = journal;
-        this.runtime = runtime;
+        this.config = config;
+        this.loop = loop;
+        this.metrics = metrics;
         this.group = group;
         this.sessions = sessions;
         this.dispatched = dispatched;
-        runtime.loop().execute(() -> sessions.addListener(this));
-        group.onSession((client, filters) -> runtime.loop().execute(() -> subscribedElsewhere(client, filters)));
+        loop.execute(() -> sessions.addListener(this));
+        group.onSession((client, filters) -> loop.execute(() -> subscribedElsewhere(client, filters)));
         journal.onAppend(entry -> {
             if (!entry.holdsState()) {
                 hasNewPublications.set(true);
             } else if (entry.name().startsWith(CURSOR)) {
-                runtime.loop().execute(() -> resume(entry.name().substring(CURSOR.length())));
+                loop.execute(() -> resume(entry.name().substring(CURSOR.length())));
             }
         });
-        runtime.every(EdgeRuntime.TICK, () -> List.copyOf(awaited.keySet()).forEach(this::resume));
-        runtime.every(CHECKPOINT, this::checkpoint);
+        loop.every(EdgeLoop.TICK, () -> List.copyOf(awaited.keySet()).forEach(this::resume));
+        loop.every(CHECKPOINT, this::checkpoint);
     }
 
     /** Announces the sessions that an earlier run has left; after it has said which of them have moved. */
@@ -125,7 +132,7 @@ final class Roaming implements SessionTransfer.Listener {
     @Override
     public void changed(String client) {
         if (changed.isEmpty()) {
-            runtime.loop().execute(() -> {
+            loop.execute(() -> {
                 List<String> clients = List.copyOf(changed);
                 changed.clear();
                 clients.forEach(this::announce);
@@ -193,12 +200,11 @@ final class Roaming implements SessionTransfer.Listener {
         try {
             other = parse(client, filters);
         } catch (IllegalArgumentException | UndecodableException e) {
-            runtime.metrics().ignored("undecodable");
+            metrics.ignored("undecodable");
             return;
         }
         Optional<SessionTransfer.Snapshot> here = sessions.export(client);
-        boolean isOwn = other != null
-                && other.header.edge.equals(runtime.config().edge().value());
+        boolean isOwn = other != null && other.header.edge.equals(config.edge().value());
         boolean isConnectedHere =
                 awaited.containsKey(client) || here.filter(Roaming::isConnected).isPresent();
         if (isOwn || (isConnectedHere && (other == null || !other.header.connected))) {
@@ -216,14 +222,14 @@ final class Roaming implements SessionTransfer.Listener {
             long from = here.get().cursor().getQueue().getOffset();
             thread.execute(() -> replay(client, from));
         }
-        sessions.evict(client, other == null ? runtime.config().edge() : EdgeId.of(other.header.edge), other != null);
+        sessions.evict(client, other == null ? config.edge() : EdgeId.of(other.header.edge), other != null);
     }
 
     private void replay(String client, long from) {
         group.left(client);
         List<JournalStore.Row> rows = group.replicates ? List.of() : store.read(from, REPLAY_BYTES);
         rows.stream()
-                .filter(row -> JournalLog.parse(row, runtime.config().names())
+                .filter(row -> JournalLog.parse(row, config.names())
                         .filter(each -> !each.relayed().getRetained()
                                 && Set.of("", client).contains(each.relayed().getRecipient()))
                         .isPresent())
@@ -243,11 +249,10 @@ final class Roaming implements SessionTransfer.Listener {
         Header header = other.header;
         boolean isExpired = !header.connected && JournalThread.ticks() - other.heardAt > header.expirySeconds * 1_000;
         boolean isRefused = !isExpired
-                && SessionRegistry.areDifferentUsers(
+                && StoredSessions.areDifferentUsers(
                         header.owner(), request.identity().user());
         boolean resumes = !isExpired && !request.cleanStart();
-        SessionCursor bare =
-                cursor(header, StoredOutbox.emptyAt(runtime.config().edge(), dispatched.getAsLong()));
+        SessionCursor bare = cursor(header, StoredOutbox.emptyAt(config.edge(), dispatched.getAsLong()));
         if (isRefused || resumes) {
             sessions.offer(
                     client,
@@ -282,14 +287,14 @@ final class Roaming implements SessionTransfer.Listener {
                     .thenAcceptAsync(
                             found -> found.filter(cursor -> awaited.remove(client, session))
                                     .ifPresent(cursor -> sessions.release(client, cursor)),
-                            runtime.loop()));
+                            loop));
         }
     }
 
     /** For the journal's thread. */
     private Optional<SessionCursor> lastCursor(String client, Awaited session) {
         Entry state = journal.state(CURSOR + client);
-        EdgeId self = runtime.config().edge();
+        EdgeId self = config.edge();
         try {
             Cursor cursor = Codec.decode(state == null ? new byte[0] : state.body(), Cursor.class);
             if (!cursor.released
@@ -322,7 +327,7 @@ final class Roaming implements SessionTransfer.Listener {
     /** It has just been disconnected, by this edge's clock. */
     private SessionCursor cursor(Header header, StoredQueue queue) {
         return new SessionCursor(
-                header.expirySeconds, runtime.now(), header.aclDigest, false, List.of(), null, queue, null);
+                header.expirySeconds, loop.now(), header.aclDigest, false, List.of(), null, queue, null);
     }
 
     private static boolean isConnected(SessionTransfer.Snapshot session) {
@@ -330,8 +335,7 @@ final class Roaming implements SessionTransfer.Listener {
     }
 
     private Header header(@Nullable String user, String aclDigest, long expirySeconds, boolean connected) {
-        return new Header(
-                runtime.config().edge().value(), Stream.ofNullable(user).toList(), aclDigest, expirySeconds, connected);
+        return new Header(config.edge().value(), Stream.ofNullable(user).toList(), aclDigest, expirySeconds, connected);
     }
 
     private static Set<Filter> filters(Header header, List<Subscription> subscriptions) {

@@ -1,7 +1,8 @@
 package io.hereabouts.field;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Verdict;
 import java.net.URI;
 import java.util.ArrayList;
@@ -30,7 +31,8 @@ final class Uplink implements UplinkConnection.Listener {
     private record Session(Uploader up, Downloader down) {}
 
     private final FieldConfig config;
-    private final EdgeRuntime runtime;
+    private final EdgeConfig edgeConfig;
+    private final EdgeMetrics edgeMetrics;
     private final JournalThread thread;
     private final JournalStore store;
     private final FieldJournal journal;
@@ -64,7 +66,8 @@ final class Uplink implements UplinkConnection.Listener {
 
     Uplink(
             FieldConfig config,
-            EdgeRuntime runtime,
+            EdgeConfig edgeConfig,
+            EdgeMetrics edgeMetrics,
             JournalThread thread,
             JournalStore store,
             FieldJournal journal,
@@ -73,7 +76,8 @@ final class Uplink implements UplinkConnection.Listener {
             Gateways gateways,
             FieldMetrics metrics) {
         this.config = config;
-        this.runtime = runtime;
+        this.edgeConfig = edgeConfig;
+        this.edgeMetrics = edgeMetrics;
         this.thread = thread;
         this.store = store;
         this.journal = journal;
@@ -111,7 +115,8 @@ final class Uplink implements UplinkConnection.Listener {
     @Override
     public void connected(boolean sessionPresent) {
         UplinkConnection open = Objects.requireNonNull(connection);
-        Downloader down = new Downloader(runtime, thread, store, journal, members, demands, open, metrics);
+        Downloader down =
+                new Downloader(edgeConfig, edgeMetrics, thread, store, journal, members, demands, open, metrics);
         if (!sessionPresent && down.hadSubscriptions()) {
             LOG.warn("The uplink has no session of this edge any more; what waited in it is lost");
         }

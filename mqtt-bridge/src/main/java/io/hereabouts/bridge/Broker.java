@@ -1,6 +1,7 @@
 package io.hereabouts.bridge;
 
 import io.hereabouts.bridge.admin.EdgeRoutes;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.devices.Devices;
@@ -10,12 +11,14 @@ import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionAuthorizer;
+import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.bridge.session.SessionStore;
-import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionService;
@@ -32,13 +35,16 @@ import java.util.function.BooleanSupplier;
  */
 public final class Broker {
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final Devices devices;
     private final Security security;
     private final Publishing publishing;
     private final StatusTopics statuses;
     private final NamedSubscriptions named;
-    private final Sessions sessions;
+    private final SessionService sessions;
     private final SubscriptionService subscribing;
     private final ClientReports clients;
 
@@ -49,27 +55,36 @@ public final class Broker {
      * @param storeDown whether the session store is known to be unavailable
      */
     public Broker(
-            EdgeRuntime runtime,
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
             Devices devices,
             Security security,
             Publishing publishing,
-            SessionTable table,
+            ClientAttributes table,
             Subscriptions subscriptions,
             DeliveryDispatcher dispatcher,
             SharedSubscriptions shared,
             RetainedSource retained,
             SessionStore store,
             BooleanSupplier storeDown) {
-        this.runtime = runtime;
+        this.lifecycle = lifecycle;
+        this.config = config;
+        this.loop = loop;
+        this.metrics = metrics;
         this.devices = devices;
         this.security = security;
         this.publishing = publishing;
-        this.statuses = new StatusTopics(runtime, subscriptions, dispatcher.outboxes()::sendUnstored);
-        this.named = new NamedSubscriptions(runtime, devices, security, subscriptions.table());
-        var authorizer = new SessionAuthorizer(runtime, security, table, subscriptions.table());
-        var wills = new WillWriter(runtime, publishing, security::mayPublishWill);
-        this.sessions = new Sessions(
-                runtime,
+        this.statuses = new StatusTopics(config, loop, subscriptions, dispatcher.outboxes()::sendUnstored);
+        this.named = new NamedSubscriptions(loop, metrics, devices, security, subscriptions.table());
+        var authorizer = new SessionAuthorizer(config, loop, metrics, security, table, subscriptions.table());
+        var wills = new WillWriter(lifecycle, config, loop, metrics, publishing, security::mayPublishWill);
+        this.sessions = new SessionService(
+                lifecycle,
+                config,
+                loop,
+                metrics,
                 store,
                 table,
                 subscriptions,
@@ -79,14 +94,20 @@ public final class Broker {
                 List.of(authorizer, statuses, named),
                 storeDown);
         this.subscribing = new SubscriptionService(
-                runtime, subscriptions, sessions.storage(), retained, List.of(statuses, named, authorizer));
+                lifecycle,
+                config,
+                loop,
+                metrics,
+                subscriptions,
+                sessions.storage(),
+                retained,
+                List.of(statuses, named, authorizer));
         named.follow(subscribing);
         authorizer.follow(sessions);
-        this.clients =
-                new ClientReports(runtime.loop(), sessions.directory(), subscriptions, dispatcher.outboxes(), devices);
+        this.clients = new ClientReports(loop, sessions.directory(), subscriptions, dispatcher.outboxes(), devices);
     }
 
-    public Sessions sessions() {
+    public SessionService sessions() {
         return sessions;
     }
 
@@ -104,7 +125,7 @@ public final class Broker {
 
     /** Creates the HTTP routes for operators. */
     public EdgeRoutes routes(Optional<FieldEdges> fieldEdges) {
-        return new EdgeRoutes(runtime, security, sessions, clients, fieldEdges);
+        return new EdgeRoutes(lifecycle, config, metrics, security, sessions, clients, fieldEdges);
     }
 
     /**
@@ -115,9 +136,20 @@ public final class Broker {
      */
     public EmbeddedBroker start(Optional<FieldEdges> fieldEdges) throws InterruptedException {
         var connections = new Connections(
-                runtime, security, devices, sessions, publishing, subscribing, named, statuses, fieldEdges);
-        EmbeddedBroker hivemq = EmbeddedBroker.launch(runtime, connections);
-        runtime.start();
+                lifecycle,
+                config,
+                loop,
+                metrics,
+                security,
+                devices,
+                sessions,
+                publishing,
+                subscribing,
+                named,
+                statuses,
+                fieldEdges);
+        EmbeddedBroker hivemq = EmbeddedBroker.launch(lifecycle, config, loop, metrics, connections);
+        lifecycle.start();
         return hivemq;
     }
 }

@@ -17,10 +17,12 @@ import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.retained.RetainedPublications;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeProducers;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionTopic;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
@@ -31,10 +33,12 @@ import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.kafka.Generations;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.kafka.clients.admin.Admin;
 
 /**
  * A running edge: an MQTT 5 broker that writes every publication to Kafka, and delivers those that match its
@@ -42,8 +46,10 @@ import java.util.concurrent.CompletionStage;
  */
 public final class Edge implements AutoCloseable, HealthCheck {
 
-    /** Visible to tests, which keep its thread busy. */
-    final EdgeRuntime runtime;
+    /** Visible to tests, which keep the edge loop busy. */
+    final EdgeLifecycle lifecycle;
+
+    private final EdgeConfig config;
 
     private final EmbeddedBroker hivemq;
 
@@ -51,37 +57,45 @@ public final class Edge implements AutoCloseable, HealthCheck {
     private final EdgeRoutes routes;
     private final ClusterMember member;
 
-    /** Constructs the features, each after those that it needs. Each registers itself with the runtime. */
-    private Edge(EdgeRuntime runtime) throws InterruptedException {
-        EdgeConfig config = runtime.config();
-        var devices = new Devices(runtime);
+    /** Constructs the features, each after those that it needs. Each registers itself with the life cycle. */
+    private Edge(EdgeLifecycle lifecycle, EdgeConfig config, EdgeMetrics metrics) throws InterruptedException {
+        EdgeLoop loop = lifecycle.loop();
+        var devices = new Devices(lifecycle, config, metrics);
         Generations initial = ClusterMember.checkTopics(config);
-        EdgeProducers producers = EdgeProducers.open(runtime, initial);
-        this.member = ClusterMember.join(runtime, producers, initial);
+        Admin admin = Admin.create(config.kafka().base(config.clientId("admin")));
+        lifecycle.own(() -> admin.close(Duration.ZERO));
+        EdgeProducers producers = EdgeProducers.open(lifecycle, config, initial);
+        this.member = ClusterMember.join(lifecycle, config, loop, metrics, producers, initial);
 
-        var sessionTopic = new SessionTopic(runtime);
+        var sessionTopic = new SessionTopic(lifecycle, config, loop);
 
-        var table = new SessionTable(
-                new ClientLocations(config.publish().locations().maxAge()));
+        var table =
+                new ClientAttributes(new ClientLocations(config.edgeSettings().locationMaxAge()));
         var writer = new PublicationWriter(
                 producers,
                 config.topics().at(initial.published()),
-                config.publish().qos0Bytes());
-        var store = new SubscriptionStore(runtime, producers, initial, table);
+                config.tuning().qos0Bytes());
+        var store = new SubscriptionStore(lifecycle, config, loop, metrics, producers, initial, table);
         var subscriptions = store.subscriptions();
         var generations = member.followGenerations(initial, writer, subscriptions);
-        var logs = new KafkaDeliveryLog(runtime, generations);
-        var fanOut = new FanOut(subscriptions.table(), table, runtime.metrics(), new CpuQuotas());
-        var shared = SharedSubscriptions.start(runtime, sessionTopic.peers(), fanOut, store, writer, logs);
-        var outboxes = new Outboxes(config, runtime.metrics(), runtime.clock(), logs, fanOut, shared);
-        var retained = new RetainedPublications(runtime, writer, generations, subscriptions, outboxes);
-        var security = new Security(runtime, subscriptions, generations);
-        var publishing = new Publishing(runtime, producers.kafkaDown(), writer, retained.sink(), security::isKnown);
-        var consumer = new DeliveryConsumer(runtime, sessionTopic.checkpoint());
+        var logs = new KafkaDeliveryLog(lifecycle, config, loop, admin, generations);
+        var fanOut = new FanOut(subscriptions.table(), table, metrics, new CpuQuotas());
+        var shared =
+                SharedSubscriptions.start(lifecycle, loop, metrics, sessionTopic.peers(), fanOut, store, writer, logs);
+        var outboxes = new Outboxes(config, metrics, loop.clock(), logs, fanOut, shared);
+        var retained = new RetainedPublications(
+                lifecycle, config, loop, metrics, admin, writer, generations, subscriptions, outboxes);
+        var security = new Security(lifecycle, config, loop, metrics, subscriptions, generations);
+        var publishing = new Publishing(
+                lifecycle, config, metrics, producers.kafkaDown(), writer, retained.sink(), security::isKnown);
+        var consumer = new DeliveryConsumer(lifecycle, config, loop, metrics, sessionTopic.checkpoint());
         var dispatcher = new DeliveryDispatcher(
                 table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
         var broker = new Broker(
-                runtime,
+                lifecycle,
+                config,
+                loop,
+                metrics,
                 devices,
                 security,
                 publishing,
@@ -93,7 +107,10 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 sessionTopic,
                 producers.kafkaDown());
         var fieldEdges = Optional.of(new FieldEdges(
-                runtime,
+                lifecycle,
+                config,
+                loop,
+                metrics,
                 sessionTopic.peers().registry(),
                 broker.sessions(),
                 subscriptions.table(),
@@ -101,14 +118,11 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 generations));
         store.withdrawStale();
         var control = new ControlRecords(
-                subscriptions,
-                broker.subscribing(),
-                broker.statuses(),
-                runtime.metrics(),
-                broker.sessions()::interestsChanged);
+                subscriptions, broker.subscribing(), broker.statuses(), metrics, broker.sessions()::interestsChanged);
         consumer.follow(dispatcher, control, shared::capacity);
         retained.start(dispatcher::position);
-        this.runtime = runtime;
+        this.lifecycle = lifecycle;
+        this.config = config;
         this.clients = broker.clients();
         this.routes = broker.routes(fieldEdges);
         this.hivemq = broker.start(fieldEdges);
@@ -121,18 +135,18 @@ public final class Edge implements AutoCloseable, HealthCheck {
      *     configured, an address in use, an unsupported HiveMQ version
      */
     public static Edge launch(EdgeConfig config, MeterRegistry registry) {
-        config.mqtt().listeners().requireFree();
-        EdgeRuntime runtime = new EdgeRuntime(config, registry, Clock.systemUTC());
+        config.listeners().requireFree();
+        var lifecycle = new EdgeLifecycle(config.edge(), Clock.systemUTC());
         try {
-            Edge edge = new Edge(runtime);
-            runtime.closeWhenFenced();
+            Edge edge = new Edge(lifecycle, config, new EdgeMetrics(config.edge(), registry));
+            lifecycle.closeWhenFenced();
             return edge;
         } catch (InterruptedException e) {
-            runtime.close();
+            lifecycle.close();
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while starting edge " + config.edge(), e);
         } catch (RuntimeException e) {
-            runtime.close();
+            lifecycle.close();
             throw e;
         }
     }
@@ -159,7 +173,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     /** Serves the {@link EdgeRoutes} there, and publishes the address in the edge's lease. */
     public void serve(OpsEndpoint endpoint) {
-        String kafkaHost = runtime.config().kafka().bootstrapServers().replaceFirst(":\\d+\\s*(,.*)?$", "");
+        String kafkaHost = config.kafka().bootstrapServers().replaceFirst(":\\d+\\s*(,.*)?$", "");
         String address = endpoint.advertised(kafkaHost);
         routes.serve(endpoint, address);
         member.advertise(address);
@@ -170,24 +184,24 @@ public final class Edge implements AutoCloseable, HealthCheck {
      * itself.
      */
     public CompletionStage<String> end() {
-        return runtime.end();
+        return lifecycle.end();
     }
 
     /** Dead if one of its threads has failed or is stuck, or if it has lost its lease. */
     @Override
     public Optional<String> dead() {
-        return runtime.dead();
+        return lifecycle.dead();
     }
 
     /** Not ready while Kafka is unavailable, its lease is not in Kafka, or clients cannot connect. */
     @Override
     public List<String> notReady() {
-        return runtime.notReady();
+        return lifecycle.notReady();
     }
 
     /** Drains the connections, closes the listeners, stores the sessions, and stops. */
     @Override
     public void close() {
-        runtime.close();
+        lifecycle.close();
     }
 }

@@ -57,11 +57,11 @@ class DeliveryIT {
     }
 
     private Edge edge(int window, int queueMessages, long bufferBytes, boolean disconnectSlow) {
-        return stack.edge("e", b -> b.disconnectSlow(disconnectSlow)
+        return stack.edge("e", b -> b.set("edge.slow-clients", disconnectSlow ? "disconnect" : "drop")
                 .retry(Duration.ofMillis(300))
                 .window(window)
-                .queueMessages(queueMessages)
-                .bufferBytes(bufferBytes));
+                .set("edge.queue-messages", queueMessages)
+                .set("edge.buffer-bytes", bufferBytes));
     }
 
     @Test
@@ -259,7 +259,7 @@ class DeliveryIT {
         Logger logger = (Logger) LoggerFactory.getLogger("io.hereabouts.bridge.delivery");
         logger.addAppender(log);
         try {
-            Edge edge = stack.edge("e", b -> b.queueMessages(10));
+            Edge edge = stack.edge("e", b -> b.set("edge.queue-messages", 10));
             offlineSubscriber(edge);
 
             publishPlain(stack.client(edge, "p"), 100);

@@ -35,7 +35,7 @@ class EdgeFailureIT {
         MqttTestClient publisher = stack.client(edge, "publisher");
         publisher.publish("t", AT_LEAST_ONCE, "2", "entity", "a");
 
-        edge.runtime.loop().execute(() -> {
+        edge.lifecycle.loop().execute(() -> {
             throw new IllegalStateException("half done");
         });
 
@@ -84,7 +84,7 @@ class EdgeFailureIT {
     void shouldFailLivenessWhileAThreadIsStuck() {
         stack.client(edge, "any");
 
-        assertDeadWhileBlocked("the edge loop", edge.runtime.loop());
+        assertDeadWhileBlocked("the edge loop", edge.lifecycle.loop());
         assertDeadWhileBlocked("an MQTT event loop", Channels.anyEventLoop(edge.hivemq()));
     }
 
@@ -94,7 +94,7 @@ class EdgeFailureIT {
         try {
             // The extra ticks save waiting for 30 s.
             await().pollInterval(Duration.ofMillis(10)).untilAsserted(() -> {
-                edge.runtime.watchdog().tick();
+                edge.lifecycle.watchdog().tick();
                 assertThat(edge.dead().orElse("live")).startsWith(name + " is stuck");
             });
         } finally {

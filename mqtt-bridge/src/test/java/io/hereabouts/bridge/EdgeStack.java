@@ -6,8 +6,8 @@ import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.Keys;
@@ -83,7 +83,7 @@ final class EdgeStack implements AutoCloseable {
 
     /** Limits of an edge that waits so long for Kafka, and keeps next to nothing of QoS 0 meanwhile. */
     static EdgeConfig.Builder waitingForKafka(EdgeConfig.Builder builder, Duration publishTimeout) {
-        return builder.publishTimeout(publishTimeout)
+        return builder.set("edge.publish-timeout", publishTimeout)
                 // so that nothing but a test's packets finds out that Kafka is down
                 .heartbeat(Duration.ofMinutes(5))
                 .qos0Bytes(200);
@@ -148,7 +148,7 @@ final class EdgeStack implements AutoCloseable {
 
     /** The edges that have a claim of the client id, in the order of their claims. */
     List<String> claims(String client) {
-        SessionRegistry registry = new SessionRegistry();
+        StoredSessions registry = new StoredSessions();
         records(topics.sessions()).forEach(registry::apply);
         return registry.records(client).stream().map(StoredClaim::edge).toList();
     }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.topic.TopicFilter;
@@ -22,10 +21,8 @@ import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,13 +69,13 @@ class EdgeStartIT {
     void shouldLeaveNoLeaseAfterAFailedStart(@TempDir Path directory) throws Exception {
         // The security file is read after the lease is taken.
         Path invalid = Files.writeString(directory.resolve("security.yaml"), "no: such key");
-        var security = Optional.of(new SecuritySettings(invalid, Duration.ofSeconds(1), false));
         try (EdgeStack stack = new EdgeStack();
                 TopicAdmin admin = new TopicAdmin(stack.kafka, stack.topics)) {
             EdgeId edge = EdgeId.of("e");
             String deliveries = stack.topics.deliveries(edge);
 
-            assertThatThrownBy(() -> stack.edge("e", b -> b.security(security))).hasMessageContaining("security.yaml");
+            assertThatThrownBy(() -> stack.edge("e", b -> b.set("security.file", invalid)))
+                    .hasMessageContaining("security.yaml");
             assertThat(stack.table(stack.topics.edges())).isEmpty();
             await().until(() -> admin.partitionsOf(deliveries).isEmpty());
         }

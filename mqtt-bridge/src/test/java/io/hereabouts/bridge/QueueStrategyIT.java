@@ -27,7 +27,9 @@ class QueueStrategyIT {
     void shouldKeepTheOldestOrTheNewestAndCountTheRest(boolean discardOldest) {
         try (EdgeStack stack = new EdgeStack()) {
             stack.pipeline().define(neighborhood(ONE), "a1");
-            Edge edge = stack.edge("e", b -> b.discardOldest(discardOldest).queueMessages(QUEUE));
+            Edge edge =
+                    stack.edge("e", b -> b.set("edge.queue-strategy", discardOldest ? "discard-oldest" : "discard-new")
+                            .set("edge.queue-messages", QUEUE));
             try (MqttTestClient offline =
                     MqttTestClient.create(edge.port(), "offline").startSession(3_600)) {
                 offline.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", ONE);

@@ -61,13 +61,13 @@ class RefusalsIT {
         pipeline.refusals.put(
                 neighborhood(UNKNOWN_REFERENCE),
                 new Refusal(0x83, "$.stages[0].references[0]: no entity zone/unknown"));
-        return STACK.edge("strict", b -> b.strictEntities(true)
+        return STACK.edge("strict", b -> b.set("edge.strict-entities", true)
                 .window(100)
-                .queueMessages(100)
-                .queueBytes(1 << 20)
-                .bufferBytes(1 << 20)
+                .set("edge.queue-messages", 100)
+                .set("edge.queue-bytes", 1 << 20)
+                .set("edge.buffer-bytes", 1 << 20)
                 .qos0Bytes(1 << 20)
-                .retainedBytes(0));
+                .set("edge.retained-bytes", 0));
     }
 
     @BeforeAll

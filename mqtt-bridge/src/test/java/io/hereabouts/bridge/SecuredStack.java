@@ -8,7 +8,6 @@ import com.password4j.Password;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.config.Listeners.Store;
-import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.bridge.security.Tokens;
 import io.hereabouts.runtime.settings.StackSettings.ClientCertificate;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
@@ -21,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,26 +121,28 @@ final class SecuredStack implements AutoCloseable {
                 Optional.of(tls),
                 0,
                 proxyProtocol);
-        this.edge = stack.edge("secured", b -> b.listen(listeners).security(security()));
+        this.edge = stack.edge("secured", b -> secure(b.listen(listeners)));
     }
 
     /** One more edge with the same security file. */
     Edge another(String name) {
-        return stack.edge(name, b -> b.security(security()));
+        return stack.edge(name, b -> secure(b));
     }
 
     /** The same with other settings. */
     Edge another(String name, UnaryOperator<EdgeConfig.Builder> settings) {
-        return stack.edge(name, b -> settings.apply(b.security(security())));
+        return stack.edge(name, b -> settings.apply(secure(b)));
     }
 
     /** The same, which refuses entities that the world does not have. */
     Edge strict(String name) {
-        return stack.edge(name, b -> b.strictEntities(true).security(security()));
+        return stack.edge(name, b -> secure(b.set("edge.strict-entities", true)));
     }
 
-    private Optional<SecuritySettings> security() {
-        return Optional.of(new SecuritySettings(file, Duration.ofMillis(50), true));
+    private EdgeConfig.Builder secure(EdgeConfig.Builder builder) {
+        return builder.set("security.file", file)
+                .set("security.reload", "50ms")
+                .set("mqtt.tls.user-from-certificate", true);
     }
 
     /** The security file as it is at first. */

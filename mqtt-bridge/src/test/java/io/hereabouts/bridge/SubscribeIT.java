@@ -59,7 +59,8 @@ class SubscribeIT {
     }
 
     private Edge edge(Duration subscribeTimeout) {
-        return stack.edge("e", b -> b.subscribeTimeout(subscribeTimeout).retry(Duration.ofMillis(300)));
+        return stack.edge(
+                "e", b -> b.set("edge.subscribe-timeout", subscribeTimeout).retry(Duration.ofMillis(300)));
     }
 
     private static Mqtt5SubAck refused(Runnable subscribe) {

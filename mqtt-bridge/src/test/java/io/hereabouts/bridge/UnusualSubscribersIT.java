@@ -129,7 +129,7 @@ class UnusualSubscribersIT {
         try (RawMqtt reader = reader(SESSION_AND_ONE_AT_A_TIME)) {
             assertThat(reader.receiveUpToPubrel()).isEqualTo(sent);
             assertThat(edge.subscriptions("r"))
-                    .as("the edge's thread has got to this connection")
+                    .as("the edge loop has got to this connection")
                     .isNotEmpty();
             reader.complete(sent);
 

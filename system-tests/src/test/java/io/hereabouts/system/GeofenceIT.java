@@ -16,7 +16,6 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.config.SecuritySettings;
 import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
@@ -39,7 +38,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -391,7 +389,7 @@ class GeofenceIT {
         Edge edge = clients.add(Edge.launch(
                 EdgeConfig.builder(EdgeId.of("locating"), stack.kafka, stack.topics)
                         .listen("127.0.0.1", 0)
-                        .locateEntities(List.of(Category.of("parking")))
+                        .set("edge.locate-entities", "parking")
                         .build(),
                 new SimpleMeterRegistry()));
         MqttTestClient subscriber = subscriber("s", "geofence", IN_PARIS);
@@ -685,9 +683,9 @@ class GeofenceIT {
         Edge north = stack.add(Edge.launch(
                 EdgeConfig.builder(EdgeId.of("north"), stack.kafka, stack.topics)
                         .listen("127.0.0.1", 0)
-                        .propertyPrefix("h-")
-                        .locationMaxAge(Optional.of(Duration.ofSeconds(2)))
-                        .security(Optional.of(new SecuritySettings(file, Duration.ofHours(1), false)))
+                        .set("mqtt.property-prefix", "h-")
+                        .set("edge.location-max-age", "2s")
+                        .set("security.file", file)
                         .build(),
                 new SimpleMeterRegistry()));
         MqttTestClient sign = clients.add(MqttTestClient.builder(north.port(), "sign")

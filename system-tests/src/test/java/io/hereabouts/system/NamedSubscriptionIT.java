@@ -388,9 +388,7 @@ class NamedSubscriptionIT {
         settings.put("topics.prefix", stack.kafka.topics.prefix());
         settings.put("topics.partitions", "3");
         return stack.kafka.add(Edge.launch(
-                EdgeConfig.builder(
-                                EdgeId.of(id), Settings.load(Optional.empty(), settings, Map.of()), stack.kafka.kafka)
-                        .build(),
+                EdgeConfig.of(EdgeId.of(id), Settings.load(Optional.empty(), settings, Map.of()), stack.kafka.kafka),
                 new SimpleMeterRegistry()));
     }
 

@@ -14,7 +14,7 @@ import io.hereabouts.router.RouterConfig;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
@@ -179,7 +179,7 @@ class SharedSubscriptionKillIT {
         TopicPartition deliveries = new TopicPartition(topics.deliveries(east), 0);
         try (Admin admin = Admin.create(kafka.base("test"))) {
             await().atMost(SOON).until(() -> {
-                var checkpoint = SessionRegistry.read(kafka, topics, client -> false)
+                var checkpoint = StoredSessions.read(kafka, topics, client -> false)
                         .checkpoints()
                         .get(east.value());
                 long end = admin.listOffsets(Map.of(deliveries, OffsetSpec.latest()))

@@ -68,7 +68,8 @@ class SubackMeansActiveIT {
         try (SplitStack stack = SplitStack.start(
                 city,
                 directory,
-                builder -> builder.publishTimeout(Duration.ofSeconds(30)).subscribeTimeout(Duration.ofSeconds(15)),
+                builder -> builder.set("edge.publish-timeout", Duration.ofSeconds(30))
+                        .set("edge.subscribe-timeout", Duration.ofSeconds(15)),
                 new SimpleMeterRegistry())) {
             int near = stack.eastPort();
             int far = stack.westPort();

@@ -3,6 +3,7 @@ package io.hereabouts.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -13,7 +14,7 @@ class UpCommandTest {
     @Test
     void shouldSayInWordsWhatWasDropped() {
         MeterRegistry registry = new SimpleMeterRegistry();
-        EdgeMetrics edge = new EdgeMetrics(registry);
+        EdgeMetrics edge = new EdgeMetrics(EdgeId.of("e"), registry);
         edge.dropped(DropReason.EXPIRED, 0);
         edge.dropped(DropReason.CLIENT_QUEUE_FULL, 1, 3);
 

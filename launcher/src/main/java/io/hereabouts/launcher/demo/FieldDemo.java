@@ -6,7 +6,7 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.field.FieldConfig;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.runtime.ops.Started;
@@ -76,7 +76,7 @@ public final class FieldDemo {
                 Started clients = new Started()) {
             print.accept("a field edge on a bus; MQTT on " + HOST + ":" + bus.port());
             while (!bus.status().uplink().connected()) {
-                if (end.await(EdgeRuntime.TICK.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (end.await(EdgeLoop.TICK.toMillis(), TimeUnit.MILLISECONDS)) {
                     return true;
                 }
             }

@@ -1,21 +1,22 @@
 package io.hereabouts.bridge.admin;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.diagnostics.Diagnosis;
 import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Paging;
 import io.hereabouts.bridge.diagnostics.Paging.Page;
 import io.hereabouts.bridge.relay.FieldEdges;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.bridge.session.SessionDirectory;
-import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.session.ClientDirectory;
+import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.ClientInfo;
 import io.hereabouts.runtime.ops.EdgeSummary;
@@ -50,10 +51,11 @@ public final class EdgeRoutes {
         Object answer(Caller caller, Map<String, String> parameters);
     }
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeMetrics metrics;
     private final EdgeId id;
     private final HttpAuthenticator authenticator;
-    private final Sessions sessions;
+    private final SessionService sessions;
     private final ClientReports clients;
     private final Optional<FieldEdges> fieldEdges;
 
@@ -61,13 +63,16 @@ public final class EdgeRoutes {
     private final Shares answering = new Shares("requests", 24, Duration.ZERO);
 
     public EdgeRoutes(
-            EdgeRuntime runtime,
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeMetrics metrics,
             Security security,
-            Sessions sessions,
+            SessionService sessions,
             ClientReports clients,
             Optional<FieldEdges> fieldEdges) {
-        this.runtime = runtime;
-        this.id = runtime.config().edge();
+        this.lifecycle = lifecycle;
+        this.metrics = metrics;
+        this.id = config.edge();
         this.authenticator = new HttpAuthenticator(security.access(), security.audit());
         this.sessions = sessions;
         this.clients = clients;
@@ -106,20 +111,19 @@ public final class EdgeRoutes {
 
     private EdgeSummary summary(Caller caller, String address) {
         caller.require(Permission.ADMINISTER);
-        EdgeMetrics metrics = runtime.metrics();
-        List<String> reasons = runtime.dead().map(List::of).orElseGet(runtime::notReady);
+        List<String> reasons = lifecycle.dead().map(List::of).orElseGet(lifecycle::notReady);
         return new EdgeSummary(
                 id.value(),
                 address,
                 reasons.isEmpty() ? "ready" : "not ready",
                 reasons,
-                metrics.value("connections", id),
-                metrics.value("sessions", id),
-                metrics.value("subscriptions", id),
-                metrics.value("queued", id),
+                metrics.value("connections"),
+                metrics.value("sessions"),
+                metrics.value("subscriptions"),
+                metrics.value("queued"),
                 metrics.total("published"),
                 metrics.total("delivered"),
-                metrics.value("lag", id),
+                metrics.value("lag"),
                 metrics.drops(),
                 sessions.directory()
                         .all()
@@ -128,7 +132,7 @@ public final class EdgeRoutes {
                         .toList());
     }
 
-    private EdgeSummary.Field fieldEdge(SessionDirectory.Entry session) {
+    private EdgeSummary.Field fieldEdge(ClientDirectory.Entry session) {
         return new EdgeSummary.Field(
                 session.client().substring(UplinkProtocol.CLIENT_PREFIX.length()),
                 id.value(),
@@ -150,7 +154,7 @@ public final class EdgeRoutes {
 
     private Diagnosis client(Caller caller, Map<String, String> query) {
         String client = clientId(query);
-        Optional<SessionDirectory.Entry> session = sessions.directory().find(client);
+        Optional<ClientDirectory.Entry> session = sessions.directory().find(client);
         requireOwnOrAdminister(caller, session);
         Map<String, String> publication = new HashMap<>(query);
         publication.keySet().retainAll(OF_PUBLICATION);
@@ -158,7 +162,7 @@ public final class EdgeRoutes {
     }
 
     /** Refuses an unknown client and another user's client alike, so that the caller cannot tell which ids exist. */
-    private static void requireOwnOrAdminister(Caller caller, Optional<SessionDirectory.Entry> session) {
+    private static void requireOwnOrAdminister(Caller caller, Optional<ClientDirectory.Entry> session) {
         Optional<String> owner = session.map(found -> found.remote().user()).filter(user -> !user.isEmpty());
         if (owner.isEmpty() || !owner.equals(caller.user())) {
             caller.require(Permission.ADMINISTER);

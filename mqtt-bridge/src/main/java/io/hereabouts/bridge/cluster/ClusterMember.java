@@ -3,8 +3,10 @@ package io.hereabouts.bridge.cluster;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.runtime.CompactedTopicWriter;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeProducers;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Generations;
@@ -27,7 +29,9 @@ public final class ClusterMember {
     private static final int HEALTH_TIMEOUT_MILLIS = 2_000;
     private static final int MISSED_HEARTBEATS = 3;
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
     private final Lease lease;
     private final LeaseWatch watch;
 
@@ -35,9 +39,12 @@ public final class ClusterMember {
 
     private volatile boolean hasListened;
 
-    private ClusterMember(EdgeRuntime runtime, Lease lease, LeaseWatch watch, boolean isNew) {
+    private ClusterMember(
+            EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop, Lease lease, LeaseWatch watch, boolean isNew) {
         this.isNew = isNew;
-        this.runtime = runtime;
+        this.lifecycle = lifecycle;
+        this.config = config;
+        this.loop = loop;
         this.lease = lease;
         this.watch = watch;
     }
@@ -56,42 +63,47 @@ public final class ClusterMember {
      *
      * @throws IllegalStateException if another process has the lease
      */
-    public static ClusterMember join(EdgeRuntime runtime, EdgeProducers producers, Generations generations)
+    public static ClusterMember join(
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            EdgeProducers producers,
+            Generations generations)
             throws InterruptedException {
-        EdgeConfig config = runtime.config();
         Lease lease = new Lease(
                 config.edge(),
                 generations.published().number(),
-                new CompactedTopicWriter(producers.control(), config.topics().edges(), runtime.loop()),
-                runtime.clock(),
-                runtime.runId());
-        runtime.onFenced(lease::lose);
-        runtime.onFailure(producers.control()::abandon);
-        EdgesLog log = runtime.own(new EdgesLog(config.kafka(), runtime.clientId("lease"), config.topics()));
+                new CompactedTopicWriter(producers.control(), config.topics().edges(), loop),
+                loop.clock(),
+                lifecycle.runId());
+        lifecycle.onFenced(lease::lose);
+        lifecycle.onFailure(producers.control()::abandon);
+        EdgesLog log = lifecycle.own(new EdgesLog(config.kafka(), config.clientId("lease"), config.topics()));
         String predecessor = LeaseClaim.take(log, config.edge(), lease.record());
-        LeaseWatch watch = runtime.own(LeaseWatch.start(
+        LeaseWatch watch = lifecycle.own(LeaseWatch.start(
                 log,
                 config.edge(),
-                runtime.runId(),
+                lifecycle.runId(),
                 predecessor,
-                () -> runtime.loop().execute(lease::renew),
+                () -> loop.execute(lease::renew),
                 (loss, reason) -> {
                     if (loss == LeaseWatch.Loss.SUPERSEDED) {
                         // The records under this edge id now belong to another process, so pending writes must stop.
                         producers.control().abandon();
                     }
-                    runtime.metrics().leaseLost(loss.name().toLowerCase(Locale.ROOT));
+                    metrics.leaseLost(loss.name().toLowerCase(Locale.ROOT));
                     LOG.error("{}; stopping this edge", reason);
-                    runtime.fence(reason);
+                    lifecycle.fence(reason);
                 }));
-        ClusterMember member = new ClusterMember(runtime, lease, watch, predecessor.isEmpty());
-        runtime.own(member::leave);
-        runtime.afterStart(() -> member.hasListened = true);
-        runtime.watch(watch.health());
-        runtime.checkReadiness(member::checkLease);
-        runtime.afterStart(() -> runtime.loop().execute(lease::renew));
-        runtime.every(config.timing().heartbeat(), lease::renew);
-        runtime.every(config.timing().retry(), lease::retry);
+        ClusterMember member = new ClusterMember(lifecycle, config, loop, lease, watch, predecessor.isEmpty());
+        lifecycle.own(member::leave);
+        lifecycle.afterStart(() -> member.hasListened = true);
+        lifecycle.watch(watch.health());
+        lifecycle.checkReadiness(member::checkLease);
+        lifecycle.afterStart(() -> loop.execute(lease::renew));
+        loop.every(config.tuning().heartbeat(), lease::renew);
+        loop.every(config.tuning().retry(), lease::retry);
         KafkaTopics.create(config.kafka(), config.topics(), config.edge());
         return member;
     }
@@ -104,13 +116,13 @@ public final class ClusterMember {
         // The watch is closed first, because it would mistake the deletion of the lease for a loss.
         watch.close();
         boolean neverServed = isNew && !hasListened;
-        if (neverServed && !runtime.isFenced()) {
-            KafkaTopics.delete(runtime.config(), FLUSH_TIMEOUT);
+        if (neverServed && !lifecycle.isFenced()) {
+            KafkaTopics.delete(config, FLUSH_TIMEOUT);
         }
         long start = System.nanoTime();
-        if (runtime.await(runtime::isFlushed, FLUSH_TIMEOUT) && (neverServed || runtime.isVacant())) {
-            runtime.loop().execute(lease::end);
-            var unused = runtime.await(lease::isStored, FLUSH_TIMEOUT.minusNanos(System.nanoTime() - start));
+        if (loop.await(lifecycle::isFlushed, FLUSH_TIMEOUT) && (neverServed || lifecycle.isVacant())) {
+            loop.execute(lease::end);
+            var unused = loop.await(lease::isStored, FLUSH_TIMEOUT.minusNanos(System.nanoTime() - start));
         }
     }
 
@@ -122,18 +134,17 @@ public final class ClusterMember {
      */
     public Supplier<Generations> followGenerations(
             Generations known, PublicationWriter writer, Subscriptions subscriptions) throws InterruptedException {
-        return GenerationChange.follow(runtime, lease, known, writer, subscriptions);
+        return GenerationChange.follow(lifecycle, config, loop, lease, known, writer, subscriptions);
     }
 
     /** Publishes the {@code host:port} of the edge's HTTP endpoint in its lease. Thread-safe. */
     public void advertise(String http) {
-        runtime.loop().execute(() -> lease.advertise(http));
+        loop.execute(() -> lease.advertise(http));
     }
 
     /** Checks the age of the lease. The check runs on the edge loop, so it also fails if that loop is stuck. */
     private Optional<String> checkLease() {
-        return runtime.loop()
-                .submit(this::staleLease)
+        return loop.submit(this::staleLease)
                 .completeOnTimeout(
                         Optional.of("the edge loop has not responded within " + HEALTH_TIMEOUT_MILLIS + " ms"),
                         HEALTH_TIMEOUT_MILLIS,
@@ -142,11 +153,11 @@ public final class ClusterMember {
     }
 
     private Optional<String> staleLease() {
-        Optional<Duration> age = lease.age(runtime.now());
+        Optional<Duration> age = lease.age(loop.now());
         if (age.isEmpty()) {
             return Optional.of("its lease is not in Kafka yet");
         }
-        Duration limit = runtime.config().timing().heartbeat().multipliedBy(MISSED_HEARTBEATS);
+        Duration limit = config.tuning().heartbeat().multipliedBy(MISSED_HEARTBEATS);
         return age.filter(old -> old.compareTo(limit) > 0)
                 .map(old -> "Kafka has not acknowledged its lease for " + old.toSeconds() + " s");
     }

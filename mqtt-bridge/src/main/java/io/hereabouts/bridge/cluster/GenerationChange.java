@@ -1,8 +1,9 @@
 package io.hereabouts.bridge.cluster;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.publish.PublicationWriter;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.Generation;
@@ -39,38 +40,41 @@ final class GenerationChange implements AutoCloseable {
     private Generations known;
 
     private GenerationChange(
-            EdgeRuntime runtime,
+            EdgeConfig config,
+            EdgeLoop loop,
             Generations known,
             PublicationWriter writer,
             Subscriptions subscriptions,
             Lease lease) {
-        this.loop = runtime.loop();
-        this.topics = runtime.config().topics();
+        this.loop = loop;
+        this.topics = config.topics();
         this.known = known;
         this.writer = writer;
         this.subscriptions = subscriptions;
         this.lease = lease;
-        this.clock = runtime.clock();
+        this.clock = loop.clock();
     }
 
     /** See {@link ClusterMember#followGenerations}. */
     static Supplier<Generations> follow(
-            EdgeRuntime runtime, Lease lease, Generations known, PublicationWriter writer, Subscriptions subscriptions)
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            Lease lease,
+            Generations known,
+            PublicationWriter writer,
+            Subscriptions subscriptions)
             throws InterruptedException {
-        GenerationChange change = new GenerationChange(runtime, known, writer, subscriptions, lease);
+        GenerationChange change = new GenerationChange(config, loop, known, writer, subscriptions, lease);
         try {
-            GenerationsTopic topic = runtime.own(GenerationsTopic.follow(
-                    runtime.config().kafka(),
-                    runtime.clientId("generations"),
-                    runtime.config().topics(),
-                    START_TIMEOUT,
-                    change::changed));
-            runtime.own(change);
-            runtime.watch(topic);
-            runtime.every(EdgeRuntime.TICK, change::tick);
+            GenerationsTopic topic = lifecycle.own(GenerationsTopic.follow(
+                    config.kafka(), config.clientId("generations"), config.topics(), START_TIMEOUT, change::changed));
+            lifecycle.own(change);
+            lifecycle.watch(topic);
+            loop.every(EdgeLoop.TICK, change::tick);
             return topic::now;
         } catch (TimeoutException e) {
-            throw new IllegalStateException("Edge " + runtime.config().edge() + ": " + e.getMessage(), e);
+            throw new IllegalStateException("Edge " + config.edge() + ": " + e.getMessage(), e);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.config;
 
-import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
@@ -13,200 +12,134 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * The configuration of an edge, checked once. Immutable; make one with {@link #builder} or {@link #of}.
+ * The settings of an edge, checked once, together with the values that are derived from them. Immutable; create one
+ * with {@link #of} or {@link #builder}.
  *
- * @param edge names the edge; two running edges must not share it
+ * @param edge the edge id, which two running edges must not share
  */
-public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing, Queues queues, Publish publish) {
+public record EdgeConfig(
+        EdgeId edge,
+        KafkaConnection kafka,
+        TopicCatalogue topics,
+        StackSettings settings,
+        Listeners listeners,
+        DescriptorLimits descriptors,
+        UserPropertyNames names,
+        Tuning tuning) {
 
-    /** The Receive Maximum of the broker: unacknowledged PUBLISH packets that a client may send. */
+    /** The Receive Maximum of the edge: how many unacknowledged PUBLISH packets a client may send. */
     public static final int RECEIVE_MAXIMUM = 1_000;
 
-    /** The default and the highest value of {@code mqtt.max-packet}. Such a packet always fits a Kafka record of 2 MiB. */
+    /** The default and the highest value of {@code mqtt.max-packet}. Such a packet fits a Kafka record of 2 MiB. */
     public static final int MAX_PACKET = 1_800_000;
 
     private static final int MIN_PACKET = 1_024;
-
-    private static final int MAX_WINDOW = 16_384;
-
     private static final Duration ADOPT_AFTER = Duration.ofMinutes(5);
 
-    /** The Kafka cluster, and the Kafka topics in it. */
-    public record Cluster(KafkaConnection kafka, TopicCatalogue topics) {}
-
     /**
-     * The broker, and what its clients may ask of it.
+     * Values for which users have no setting. Tests change them to reach rare cases quickly.
      *
-     * @param maxPacket largest packet that a client may send, in bytes
+     * @param retry the time after which an unanswered interest or an unacknowledged record is sent again
+     * @param heartbeat the interval at which the edge renews its lease
+     * @param reconcile the interval at which interests that another process has withdrawn are requested again
+     * @param adoptAfter how long another edge must be silent before this edge adopts its sessions
+     * @param window the most unacknowledged messages that a client is sent, whatever its Receive Maximum is
+     * @param qos0Bytes how many bytes of QoS 0 publications may be in flight to Kafka
      */
-    public record Mqtt(
-            Listeners listeners,
-            int maxPacket,
-            DescriptorLimits descriptors,
-            RuleFiles files,
-            UserPropertyNames names) {
+    public record Tuning(
+            Duration retry, Duration heartbeat, Duration reconcile, Duration adoptAfter, int window, long qos0Bytes) {}
 
-        /** Empty: everybody may do everything. */
-        public Optional<SecuritySettings> security() {
-            return files.security();
-        }
-    }
-
-    /** The files that the edge reloads while it runs. */
-    public record RuleFiles(Optional<SecuritySettings> security, Optional<DevicesSettings> devices) {}
-
-    /**
-     * Timeouts and intervals, each at least 1 ms.
-     *
-     * @param publishTimeout how long an acknowledgement waits for Kafka before the client is disconnected
-     * @param subscribeTimeout how long a SUBSCRIBE may take to become active; half of a client's Keep Alive if that is
-     *     less
-     * @param retry after which an unanswered interest or an unacknowledged record is sent again
-     * @param heartbeat at which the edge renews its lease
-     * @param reconcile at which interests that another process has withdrawn are requested again
-     * @param adoptAfter of silence of an edge, after which the others adopt its sessions
-     */
-    public record Timing(
-            Duration publishTimeout,
-            Duration subscribeTimeout,
-            Duration retry,
-            Duration heartbeat,
-            Duration reconcile,
-            Duration adoptAfter) {}
-
-    /**
-     * The limits of the clients' queues. QoS 0 is counted apart from QoS 1 and 2.
-     *
-     * @param window unacknowledged messages that a client is sent at most, whatever its Receive Maximum
-     * @param messages of QoS 1 and 2 that may wait for a client
-     * @param bytes of QoS 0 that may wait for a client
-     * @param bufferBytes memory for the payloads that wait for all clients together; their queues have as much again
-     * @param discardsOldest what a full queue drops: true for the oldest message, false for the new one
-     * @param disconnectsSlow whether a client whose queue overflows is disconnected; messages are dropped in any case
-     */
-    public record Queues(
-            int window, int messages, long bytes, long bufferBytes, boolean discardsOldest, boolean disconnectsSlow) {}
-
-    /**
-     * What clients may publish.
-     *
-     * @param qos0Bytes of QoS 0 publications that may be in flight to Kafka
-     * @param retainedBytes memory for retained publications
-     * @param strictEntities whether a publication about an entity that the world does not have is refused
-     */
-    public record Publish(long qos0Bytes, long retainedBytes, boolean strictEntities, Locations locations) {}
-
-    /**
-     * Where publications are that have no location of their own.
-     *
-     * @param entities categories whose point entities locate the publications about them
-     * @param maxAge for how long after its receipt the location of a client counts; empty: for ever
-     */
-    public record Locations(List<Category> entities, Optional<Duration> maxAge) {}
-
-    /** @throws IllegalArgumentException with everything that is wrong, named by its setting where it has one */
+    /** @throws IllegalArgumentException naming every setting that is wrong */
     public EdgeConfig {
         List<String> problems = new ArrayList<>();
-        mqtt.listeners().check(problems);
-        mqtt.security().ifPresent(s -> {
-            positive(problems, "security.reload", s.reload());
-            check(problems, Files.isReadable(s.file()), "security.file", s.file(), "a file that can be read");
-        });
-        mqtt.files().devices().ifPresent(d -> {
-            positive(problems, "security.reload", d.reload());
-            check(problems, Files.isReadable(d.file()), "devices.file", d.file(), "a file that can be read");
-        });
-        between(problems, "mqtt.max-packet", mqtt.maxPacket(), MIN_PACKET, MAX_PACKET);
-
-        int descriptorBytes = mqtt.descriptors().maxBytes();
+        listeners.check(problems);
+        positive(problems, "security.reload", settings.security().reload());
+        settings.security().file().ifPresent(file -> readable(problems, "security.file", file));
+        settings.devices().file().ifPresent(file -> readable(problems, "devices.file", file));
+        between(problems, "mqtt.max-packet", settings.mqtt().maxPacket(), MIN_PACKET, MAX_PACKET);
         check(
                 problems,
-                descriptorBytes <= DescriptorLimits.MAX_SENT_BYTES,
+                descriptors.maxBytes() <= DescriptorLimits.MAX_SENT_BYTES,
                 "neighborhood.max-bytes",
-                descriptorBytes,
+                descriptors.maxBytes(),
                 "at most " + DescriptorLimits.MAX_SENT_BYTES);
-        positive(problems, "edge.publish-timeout", timing.publishTimeout());
-        positive(problems, "edge.subscribe-timeout", timing.subscribeTimeout());
-        positive(problems, "retry", timing.retry());
-        positive(problems, "heartbeat", timing.heartbeat());
-        positive(problems, "reconcile", timing.reconcile());
-        between(problems, "window", queues.window(), 1, MAX_WINDOW);
-        atLeast(problems, "edge.queue-messages", queues.messages(), 1);
-        atLeast(problems, "edge.queue-bytes", queues.bytes(), 0);
-        atLeast(problems, "edge.buffer-bytes", queues.bufferBytes(), 0);
-        atLeast(problems, "qos0Bytes", publish.qos0Bytes(), 1);
-        atLeast(problems, "edge.retained-bytes", publish.retainedBytes(), 0);
-        publish.locations().maxAge().ifPresent(age -> positive(problems, "edge.location-max-age", age));
+        StackSettings.Edge own = settings.edge();
+        positive(problems, "edge.publish-timeout", own.publishTimeout());
+        positive(problems, "edge.subscribe-timeout", own.subscribeTimeout());
+        own.queueMessages().ifPresent(messages -> atLeast(problems, "edge.queue-messages", messages, 1));
+        atLeast(problems, "edge.queue-bytes", own.queueBytes(), 0);
+        atLeast(problems, "edge.buffer-bytes", own.bufferBytes(), 0);
+        atLeast(problems, "edge.retained-bytes", own.retainedBytes(), 0);
+        own.locationMaxAge().ifPresent(age -> positive(problems, "edge.location-max-age", age));
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("; ", problems));
         }
     }
 
-    public KafkaConnection kafka() {
-        return cluster.kafka();
+    /** The settings whose names begin with {@code edge.}. */
+    public StackSettings.Edge edgeSettings() {
+        return settings.edge();
     }
 
-    public TopicCatalogue topics() {
-        return cluster.topics();
+    /** Empty without a security file, in which case every client may do everything. */
+    public Optional<SecuritySettings> security() {
+        return settings.security()
+                .file()
+                .map(file -> new SecuritySettings(
+                        file,
+                        settings.security().reload(),
+                        settings.mqtt().tls().userFromCertificate()));
     }
 
-    public UserPropertyNames names() {
-        return mqtt.names();
+    /** The Kafka client id and the thread name for a part of this edge. */
+    public String clientId(String part) {
+        return "hereabouts-edge-" + edge + "-" + part;
     }
 
-    /** Begins with the defaults, listening on any free port of localhost. */
-    public static Builder builder(EdgeId edge, KafkaConnection kafka, TopicCatalogue topics) {
-        return new Builder(edge, new Cluster(kafka, topics));
+    /** Returns this configuration for an edge that never adopts the sessions of another. */
+    public EdgeConfig withoutAdoption() {
+        var never = new Tuning(
+                tuning.retry,
+                tuning.heartbeat,
+                tuning.reconcile,
+                ChronoUnit.MILLENNIA.getDuration(),
+                tuning.window,
+                tuning.qos0Bytes);
+        return new EdgeConfig(edge, kafka, topics, settings, listeners, descriptors, names, never);
     }
 
     /**
-     * The configuration that these settings mean; what they do not name stays at its default.
+     * Checks the settings, and reads the password files that they name.
      *
-     * @throws InvalidSettingsException if there cannot be such Kafka topics or such limits
-     * @throws IllegalArgumentException with everything else that is wrong
+     * @throws InvalidSettingsException if the settings of Kafka topics or descriptors are invalid
+     * @throws IllegalArgumentException naming every other setting that is wrong
      */
     public static EdgeConfig of(EdgeId edge, StackSettings settings, KafkaConnection kafka)
             throws InvalidSettingsException {
-        return builder(edge, settings, kafka).build();
-    }
-
-    /** Begins with what {@link #of} makes. */
-    public static Builder builder(EdgeId edge, StackSettings settings, KafkaConnection kafka)
-            throws InvalidSettingsException {
         return builder(edge, kafka, Settings.topics(settings))
                 .listen(Listeners.of(settings.mqtt()))
-                .maxPacket(settings.mqtt().maxPacket())
-                .descriptors(Settings.descriptorLimits(settings))
-                .security(security(settings))
-                .devices(settings.devices()
-                        .file()
-                        .map(file ->
-                                new DevicesSettings(file, settings.security().reload())))
-                .publishTimeout(settings.edge().publishTimeout())
-                .subscribeTimeout(settings.edge().subscribeTimeout())
-                // in time before a resolver removes the silent edge
+                // The sessions of a silent edge must be adopted before a resolver removes that edge.
                 .adoptAfter(Collections.min(
                         List.of(ADOPT_AFTER, settings.edge().expiry().dividedBy(2))))
-                .queueMessages(settings.edge().queueMessages().orElse(Integer.MAX_VALUE))
-                .queueBytes(settings.edge().queueBytes())
-                .bufferBytes(settings.edge().bufferBytes())
-                .discardOldest(settings.edge().queueStrategy() == StackSettings.QueueStrategy.DISCARD_OLDEST)
-                .disconnectSlow(settings.edge().slowClients() == StackSettings.SlowClients.DISCONNECT)
-                .retainedBytes(settings.edge().retainedBytes())
-                .strictEntities(settings.edge().strictEntities())
-                .locateEntities(settings.edge().locateEntities().orElse(List.of()))
-                .propertyPrefix(settings.mqtt().propertyPrefix().orElse(""))
-                .locationMaxAge(settings.edge().locationMaxAge());
+                .build(settings);
+    }
+
+    /** Begins with the default settings, except that the edge listens on any free port of localhost. */
+    public static Builder builder(EdgeId edge, KafkaConnection kafka, TopicCatalogue topics) {
+        return new Builder(edge, kafka, topics);
     }
 
     /**
-     * The id in the settings; else one that is generated at the first start and kept in a directory.
+     * Returns {@code edge.id}, or else an id that is generated at the first start and kept in the directory.
      *
      * @param directory created if it is missing
      */
@@ -214,13 +147,8 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         return EdgeIds.of(settings, directory);
     }
 
-    private static Optional<SecuritySettings> security(StackSettings settings) {
-        return settings.security()
-                .file()
-                .map(file -> new SecuritySettings(
-                        file,
-                        settings.security().reload(),
-                        settings.mqtt().tls().userFromCertificate()));
+    private static void readable(List<String> problems, String key, Path file) {
+        check(problems, Files.isReadable(file), key, file, "a file that can be read");
     }
 
     private static void positive(List<String> problems, String key, Duration value) {
@@ -241,77 +169,40 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
         }
     }
 
-    /** Collects what differs from the defaults; the nested records document each value. Not thread-safe. */
+    /** Collects the settings and the {@link Tuning} values that differ from the defaults. Not thread-safe. */
     public static final class Builder {
-        private final EdgeId edge;
-        private final Cluster cluster;
-        private Listeners listeners = Listeners.tcp("localhost", 0);
-        private int maxPacket = MAX_PACKET;
 
-        private DescriptorLimits descriptors = DescriptorLimits.DEFAULT;
-        private Optional<SecuritySettings> security = Optional.empty();
-        private Optional<DevicesSettings> devices = Optional.empty();
-        private Duration publishTimeout = Duration.ofSeconds(10);
-        private Duration subscribeTimeout = Duration.ofSeconds(15);
+        private final EdgeId edge;
+        private final KafkaConnection kafka;
+        private final TopicCatalogue topics;
+        private final Map<String, String> overrides = new HashMap<>();
+        private Listeners listeners = Listeners.tcp("localhost", 0);
         private Duration retry = Duration.ofSeconds(2);
         private Duration heartbeat = Duration.ofSeconds(10);
         private Duration reconcile = Duration.ofSeconds(25);
         private Duration adoptAfter = ADOPT_AFTER;
         private int window = 1_000;
-        private int queueMessages = Integer.MAX_VALUE;
-        private long queueBytes = 64L << 20;
-        private long bufferBytes = 256L << 20;
-        private boolean discardOldest;
-        private boolean disconnectSlow;
         private long qos0Bytes = 16L << 20;
-        private long retainedBytes = 64L << 20;
-        private boolean strictEntities;
-        private List<Category> locateEntities = List.of();
-        private UserPropertyNames names = UserPropertyNames.DEFAULT;
-        private Optional<Duration> locationMaxAge = Optional.empty();
 
-        private Builder(EdgeId edge, Cluster cluster) {
+        private Builder(EdgeId edge, KafkaConnection kafka, TopicCatalogue topics) {
             this.edge = edge;
-            this.cluster = cluster;
+            this.kafka = kafka;
+            this.topics = topics;
         }
 
-        /** Listens for MQTT over TCP; port 0 for any free one. */
+        /** Sets a setting such as {@code edge.queue-bytes}, to a {@link Duration} or to the text of any other value. */
+        public Builder set(String key, Object value) {
+            overrides.put(key, value instanceof Duration duration ? duration.toMillis() + "ms" : value.toString());
+            return this;
+        }
+
+        /** Listens for MQTT over TCP; port 0 stands for any free port. */
         public Builder listen(String host, int port) {
             return listen(Listeners.tcp(host, port));
         }
 
         public Builder listen(Listeners value) {
             listeners = value;
-            return this;
-        }
-
-        public Builder maxPacket(int value) {
-            maxPacket = value;
-            return this;
-        }
-
-        public Builder descriptors(DescriptorLimits value) {
-            descriptors = value;
-            return this;
-        }
-
-        public Builder security(Optional<SecuritySettings> value) {
-            security = value;
-            return this;
-        }
-
-        public Builder devices(Optional<DevicesSettings> value) {
-            devices = value;
-            return this;
-        }
-
-        public Builder publishTimeout(Duration value) {
-            publishTimeout = value;
-            return this;
-        }
-
-        public Builder subscribeTimeout(Duration value) {
-            subscribeTimeout = value;
             return this;
         }
 
@@ -340,71 +231,30 @@ public record EdgeConfig(EdgeId edge, Cluster cluster, Mqtt mqtt, Timing timing,
             return this;
         }
 
-        public Builder queueMessages(int value) {
-            queueMessages = value;
-            return this;
-        }
-
-        public Builder queueBytes(long value) {
-            queueBytes = value;
-            return this;
-        }
-
-        public Builder bufferBytes(long value) {
-            bufferBytes = value;
-            return this;
-        }
-
-        public Builder discardOldest(boolean value) {
-            discardOldest = value;
-            return this;
-        }
-
-        public Builder disconnectSlow(boolean value) {
-            disconnectSlow = value;
-            return this;
-        }
-
         public Builder qos0Bytes(long value) {
             qos0Bytes = value;
             return this;
         }
 
-        public Builder retainedBytes(long value) {
-            retainedBytes = value;
-            return this;
-        }
-
-        public Builder locateEntities(List<Category> value) {
-            locateEntities = List.copyOf(value);
-            return this;
-        }
-
-        public Builder strictEntities(boolean value) {
-            strictEntities = value;
-            return this;
-        }
-
-        public Builder propertyPrefix(String value) {
-            names = new UserPropertyNames(value);
-            return this;
-        }
-
-        public Builder locationMaxAge(Optional<Duration> value) {
-            locationMaxAge = value;
-            return this;
-        }
-
-        /** @throws IllegalArgumentException with everything that is wrong */
+        /** @throws IllegalArgumentException naming every setting that is wrong */
         public EdgeConfig build() {
+            try {
+                return build(Settings.load(Optional.empty(), overrides, Map.of()));
+            } catch (InvalidSettingsException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+        }
+
+        private EdgeConfig build(StackSettings settings) throws InvalidSettingsException {
             return new EdgeConfig(
                     edge,
-                    cluster,
-                    new Mqtt(listeners, maxPacket, descriptors, new RuleFiles(security, devices), names),
-                    new Timing(publishTimeout, subscribeTimeout, retry, heartbeat, reconcile, adoptAfter),
-                    new Queues(window, queueMessages, queueBytes, bufferBytes, discardOldest, disconnectSlow),
-                    new Publish(
-                            qos0Bytes, retainedBytes, strictEntities, new Locations(locateEntities, locationMaxAge)));
+                    kafka,
+                    topics,
+                    settings,
+                    listeners,
+                    Settings.descriptorLimits(settings),
+                    new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")),
+                    new Tuning(retry, heartbeat, reconcile, adoptAfter, window, qos0Bytes));
         }
     }
 }

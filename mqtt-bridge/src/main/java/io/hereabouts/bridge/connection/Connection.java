@@ -5,7 +5,7 @@ import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.session.ClientConnection;
-import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class Connection implements ClientConnection, Transport.Listener {
     private final Link.Options options;
     private final Consumer<Connection> onOpen;
     private final Acceptor acceptor;
-    private final Sessions sessions;
+    private final SessionService sessions;
     private final Refusals refusals;
     private final Executor loop;
     private final InstantSource clock;
@@ -45,7 +45,7 @@ final class Connection implements ClientConnection, Transport.Listener {
             Link.Options options,
             Consumer<Connection> onOpen,
             Acceptor acceptor,
-            Sessions sessions,
+            SessionService sessions,
             Refusals refusals,
             Executor loop,
             InstantSource clock) {

@@ -12,14 +12,15 @@ import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.relay.UploadSummary;
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.AuthenticationResult;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientConnection;
-import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.runtime.ops.DaemonThreads;
@@ -49,7 +50,7 @@ public final class Connections {
     private final EdgeLoop loop;
     private final InstantSource clock;
     private final Security security;
-    private final Sessions sessions;
+    private final SessionService sessions;
     private final Publishing publishing;
     private final SubscriptionService subscriptions;
     private final NamedSubscriptions named;
@@ -67,18 +68,21 @@ public final class Connections {
 
     /** @param fieldEdges empty if this edge cannot be the uplink of field edges */
     public Connections(
-            EdgeRuntime runtime,
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
             Security security,
             Devices devices,
-            Sessions sessions,
+            SessionService sessions,
             Publishing publishing,
             SubscriptionService subscriptions,
             NamedSubscriptions named,
             StatusTopics statuses,
             Optional<FieldEdges> fieldEdges) {
-        this.config = runtime.config();
-        this.loop = runtime.loop();
-        this.clock = runtime.clock();
+        this.config = config;
+        this.loop = loop;
+        this.clock = loop.clock();
         this.security = security;
         this.sessions = sessions;
         this.publishing = publishing;
@@ -86,14 +90,14 @@ public final class Connections {
         this.named = named;
         this.statuses = statuses;
         this.fieldEdges = fieldEdges;
-        this.refusals = new Refusals(runtime.metrics(), security.audit());
+        this.refusals = new Refusals(metrics, security.audit());
         this.authenticator = security.access().map(access -> new Authenticator(access, refusals));
-        this.reader = new PublicationReader(config, clock, runtime.metrics(), security, publishing, devices);
-        this.subscribeRules = new SubscribeRules(config.mqtt().descriptors(), config.names(), named, security);
+        this.reader = new PublicationReader(config, clock, metrics, security, publishing, devices);
+        this.subscribeRules = new SubscribeRules(config.descriptors(), config.names(), named, security);
         this.parsers = Executors.newFixedThreadPool(
-                Runtime.getRuntime().availableProcessors(), DaemonThreads.named(runtime.clientId("parser")));
-        runtime.own(parsers::shutdownNow);
-        runtime.watchdog().watch("the pool that parses subscriptions", parsers);
+                Runtime.getRuntime().availableProcessors(), DaemonThreads.named(config.clientId("parser")));
+        lifecycle.own(parsers::shutdownNow);
+        lifecycle.watchdog().watch("the pool that parses subscriptions", parsers);
     }
 
     /** Processes the CONNECT of a new connection. The transport is later either accepted or refused. */
@@ -244,7 +248,7 @@ public final class Connections {
             ReceivedPublishes received) {
         client.acl().ifPresent(acl -> named.admitted(client.id(), acl));
         var location = new ConnectionLocation(
-                client, reported, config.publish().locations().maxAge(), subscriptions, loop, clock);
+                client, reported, config.edgeSettings().locationMaxAge(), subscriptions, loop, clock);
         var geofences = new GeofenceQuota(openQuota(client), config.names());
         PublishIntake publishes =
                 new InboundPublishes(client, transport, reader, publishing, received, location, geofences, refusals);

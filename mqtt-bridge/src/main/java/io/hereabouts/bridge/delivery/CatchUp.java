@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.AppliedPositions;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
@@ -63,7 +63,7 @@ final class CatchUp {
     private final DeliveryLog logs;
     private final Subscriptions subscriptions;
     private final Outboxes outboxes;
-    private final SessionTable sessions;
+    private final ClientAttributes sessions;
     private final LongSupplier consumed;
     private final Map<EdgeId, Scan> scans = new LinkedHashMap<>();
 
@@ -81,7 +81,7 @@ final class CatchUp {
             DeliveryLog logs,
             Subscriptions subscriptions,
             Outboxes outboxes,
-            SessionTable sessions,
+            ClientAttributes sessions,
             LongSupplier consumed) {
         this.edge = subscriptions.edge();
         this.logs = logs;

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
@@ -17,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -38,13 +40,17 @@ final class Cuts implements AutoCloseable {
 
     private record Request(TopicPartition log, CompletableFuture<Long> cut) {}
 
-    private final EdgeRuntime runtime;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final Admin admin;
     private final Supplier<Generations> generations;
     private final ThreadPoolExecutor thread;
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
 
-    Cuts(EdgeRuntime runtime, Supplier<Generations> generations) {
-        this.runtime = runtime;
+    Cuts(EdgeConfig config, EdgeLoop loop, Admin admin, Supplier<Generations> generations) {
+        this.config = config;
+        this.loop = loop;
+        this.admin = admin;
         this.generations = generations;
         // One waiting task is enough, because each task answers all requests.
         this.thread = new ThreadPoolExecutor(
@@ -53,7 +59,7 @@ final class Cuts implements AutoCloseable {
                 1,
                 TimeUnit.MINUTES,
                 new ArrayBlockingQueue<>(1),
-                DaemonThreads.named(runtime.clientId("cuts")),
+                DaemonThreads.named(config.clientId("cuts")),
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 
@@ -87,7 +93,7 @@ final class Cuts implements AutoCloseable {
                     cuts.put(request.log(), end(request.log()));
                 }
             }
-            runtime.loop().execute(() -> batch.forEach(request -> request.cut().complete(cuts.get(request.log()))));
+            loop.execute(() -> batch.forEach(request -> request.cut().complete(cuts.get(request.log()))));
             return true;
         } catch (ExecutionException | KafkaException e) {
             LOG.debug("Failed to cut the deliveries; retrying: {}", e.toString());
@@ -97,14 +103,13 @@ final class Cuts implements AutoCloseable {
 
     /** Waits until the present publications are routed. A generation that is no longer listed is routed completely. */
     private void awaitRouted(Generation generation) throws ExecutionException, InterruptedException {
-        TopicCatalogue topics = runtime.config().topics().at(generation);
+        TopicCatalogue topics = config.topics().at(generation);
         var ends = offsets(topics.publications(), generation.partitions(), OffsetSpec.latest());
         // Routers commit no offset for an empty partition.
         var starts = offsets(topics.publications(), generation.partitions(), OffsetSpec.earliest());
         ends.entrySet().removeIf(end -> end.getValue().equals(starts.get(end.getKey())));
         while (generations.get().all().contains(generation)) {
-            var committed = runtime.admin()
-                    .listConsumerGroupOffsets(topics.routerGroup())
+            var committed = admin.listConsumerGroupOffsets(topics.routerGroup())
                     .partitionsToOffsetAndMetadata()
                     .get();
             if (ends.entrySet().stream().allMatch(end -> offset(committed.get(end.getKey())) >= end.getValue())) {
@@ -121,11 +126,7 @@ final class Cuts implements AutoCloseable {
             asked.put(new TopicPartition(topic, partition), which);
         }
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        runtime.admin()
-                .listOffsets(asked)
-                .all()
-                .get()
-                .forEach((partition, found) -> offsets.put(partition, found.offset()));
+        admin.listOffsets(asked).all().get().forEach((partition, found) -> offsets.put(partition, found.offset()));
         return offsets;
     }
 
@@ -137,9 +138,8 @@ final class Cuts implements AutoCloseable {
     private long end(TopicPartition log) throws ExecutionException, InterruptedException {
         try {
             // This call fails at once for a missing topic, whereas listOffsets would retry until its timeout.
-            runtime.admin().describeTopics(List.of(log.topic())).allTopicNames().get();
-            return runtime.admin()
-                    .listOffsets(Map.of(log, OffsetSpec.latest()))
+            admin.describeTopics(List.of(log.topic())).allTopicNames().get();
+            return admin.listOffsets(Map.of(log, OffsetSpec.latest()))
                     .partitionResult(log)
                     .get()
                     .offset();

@@ -1,6 +1,9 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.TopicFollower;
@@ -35,7 +38,9 @@ public final class DeliveryConsumer {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final int BATCH_RECORDS = 500;
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final TopicReader reader;
     private final TopicPartition partition;
     private final DeliveryDispatcher.Start start;
@@ -47,20 +52,27 @@ public final class DeliveryConsumer {
      *
      * @param checkpoint the position that the edge's previous run has stored
      */
-    public DeliveryConsumer(EdgeRuntime runtime, Optional<LogPosition> checkpoint) {
-        EdgeId edge = runtime.config().edge();
-        Map<String, Object> settings = runtime.config().kafka().consumer(runtime.clientId("deliveries"));
+    public DeliveryConsumer(
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Optional<LogPosition> checkpoint) {
+        EdgeId edge = config.edge();
+        Map<String, Object> settings = config.kafka().consumer(config.clientId("deliveries"));
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH_RECORDS);
-        this.runtime = runtime;
-        this.partition = new TopicPartition(runtime.config().topics().deliveries(edge), 0);
-        this.reader = runtime.own(TopicReader.open(settings)).assign(List.of(partition));
+        this.lifecycle = lifecycle;
+        this.loop = loop;
+        this.metrics = metrics;
+        this.partition = new TopicPartition(config.topics().deliveries(edge), 0);
+        this.reader = lifecycle.own(TopicReader.open(settings)).assign(List.of(partition));
         long end = Collections.max(reader.endOffsets().values());
         LogPosition position = checkpoint.orElseGet(() -> new LogPosition(edge, end, new Watermarks()));
         this.start = new DeliveryDispatcher.Start(position, position.offset() > end ? 0 : end);
         this.submitted = position.offset();
         reader.consumer().seek(partition, submitted);
-        runtime.gauge(
+        metrics.gauge(
                 "hereabouts.edge.lag", () -> ConsumerLag.of(reader.consumer().metrics(), partition.topic()));
     }
 
@@ -76,7 +88,7 @@ public final class DeliveryConsumer {
      */
     public void follow(
             DeliveryDispatcher dispatcher, ControlRecords control, Supplier<CompletableFuture<Void>> capacity) {
-        runtime.followAfterStart(new TopicFollower(reader, () -> poll(dispatcher, control, capacity)));
+        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(dispatcher, control, capacity)));
     }
 
     private void poll(DeliveryDispatcher dispatcher, ControlRecords control, Supplier<CompletableFuture<Void>> capacity)
@@ -105,7 +117,7 @@ public final class DeliveryConsumer {
             return;
         }
         submitted = next;
-        lastBatch = runtime.loop().compose(() -> {
+        lastBatch = loop.compose(() -> {
             task.run();
             return capacity.get();
         });
@@ -121,13 +133,13 @@ public final class DeliveryConsumer {
                                 : ControlRecords.Decoded.of(value));
             }
         } catch (UndecodableException e) {
-            runtime.metrics().ignored("undecodable");
+            metrics.ignored("undecodable");
             LOG.warn("Skipping the delivery at offset {}: {}", record.offset(), e.getMessage());
         }
     }
 
     private void process(List<Object> batch, long next, DeliveryDispatcher dispatcher, ControlRecords control) {
-        long now = runtime.now();
+        long now = loop.now();
         boolean hadControlRecords = false;
         for (Object record : batch) {
             try {
@@ -138,7 +150,7 @@ public final class DeliveryConsumer {
                     control.apply((ControlRecords.Decoded) record);
                 }
             } catch (UndecodableException e) {
-                runtime.metrics().ignored("undecodable");
+                metrics.ignored("undecodable");
                 LOG.warn("Skipping a record before offset {}: {}", next, e.getMessage());
             }
         }

@@ -2,7 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
-import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.schemas.avro.Delivery;
@@ -35,7 +35,7 @@ public final class DeliveryDispatcher {
     private volatile LogPosition position;
 
     public DeliveryDispatcher(
-            SessionTable sessions,
+            ClientAttributes sessions,
             Subscriptions subscriptions,
             Outboxes outboxes,
             DeliveryLog logs,

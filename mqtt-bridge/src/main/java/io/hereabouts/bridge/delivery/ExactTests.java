@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.filter.ContentFilter;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.LruCache;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -41,7 +41,7 @@ final class ExactTests {
     private static final long MAX_CACHE_BYTES = 32L << 20;
     private static final int ACCOUNT_BYTES = 180;
 
-    private static final SessionTable.Abort TOO_COSTLY = new SessionTable.Abort(
+    private static final ClientAttributes.Abort TOO_COSTLY = new ClientAttributes.Abort(
             "too_costly",
             ReasonCode.QUOTA_EXCEEDED,
             "the session has ended because its geofences and content filters take too much CPU time; use simpler ones");
@@ -59,7 +59,7 @@ final class ExactTests {
     }
 
     private final SubscriptionTable table;
-    private final SessionTable sessions;
+    private final ClientAttributes sessions;
     private final EdgeMetrics metrics;
     private final CpuQuotas quotas;
     private final LruCache<String, Account> accounts =
@@ -68,7 +68,7 @@ final class ExactTests {
     private ContentFilter.@Nullable Input input;
     private long messages;
 
-    ExactTests(SubscriptionTable table, SessionTable sessions, EdgeMetrics metrics, CpuQuotas quotas) {
+    ExactTests(SubscriptionTable table, ClientAttributes sessions, EdgeMetrics metrics, CpuQuotas quotas) {
         this.table = table;
         this.sessions = sessions;
         this.metrics = metrics;
@@ -136,7 +136,7 @@ final class ExactTests {
                 } catch (RuntimeException | StackOverflowError e) {
                     // Stopping the edge would not help: the next edge would fail on the same session and message.
                     LOG.error("Unexpected error while testing a message for client {}", client, e);
-                    sessions.abort(client, SessionTable.Abort.BUG);
+                    sessions.abort(client, ClientAttributes.Abort.BUG);
                     return false;
                 } finally {
                     account.quota.stop();

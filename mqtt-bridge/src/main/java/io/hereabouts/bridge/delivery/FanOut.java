@@ -2,9 +2,9 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.share.Rendezvous;
@@ -33,7 +33,7 @@ public final class FanOut {
     private static final int FEW = 32;
 
     final Events events;
-    final SessionTable sessions;
+    final ClientAttributes sessions;
 
     /** The clients whose sessions treat publications of QoS 0 as if they had QoS 1. */
     private final Set<String> upgrading = new HashSet<>();
@@ -43,7 +43,7 @@ public final class FanOut {
     private final ExactTests tests;
 
     /** @param quotas limit the CPU time that each client's tests take */
-    public FanOut(SubscriptionTable table, SessionTable sessions, EdgeMetrics metrics, CpuQuotas quotas) {
+    public FanOut(SubscriptionTable table, ClientAttributes sessions, EdgeMetrics metrics, CpuQuotas quotas) {
         this.table = table;
         this.sessions = sessions;
         this.metrics = metrics;

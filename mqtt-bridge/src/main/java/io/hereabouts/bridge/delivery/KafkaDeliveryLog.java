@@ -1,6 +1,8 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -39,7 +42,9 @@ public final class KafkaDeliveryLog implements DeliveryLog {
 
     private record Read(TopicPartition log, long offset, CompletableFuture<Batch> result) {}
 
-    private final EdgeRuntime runtime;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final Admin admin;
     private final TopicReader reader;
     private final Cuts cuts;
     private final BlockingQueue<Read> reads = new LinkedBlockingQueue<>();
@@ -51,21 +56,24 @@ public final class KafkaDeliveryLog implements DeliveryLog {
 
     private final Map<TopicPartition, Long> ends = new HashMap<>();
 
-    public KafkaDeliveryLog(EdgeRuntime runtime, Supplier<Generations> generations) {
-        Map<String, Object> settings = runtime.config().kafka().consumer(runtime.clientId("backlog"));
+    public KafkaDeliveryLog(
+            EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop, Admin admin, Supplier<Generations> generations) {
+        Map<String, Object> settings = config.kafka().consumer(config.clientId("backlog"));
         settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
         // The consumer fetches ahead, and the next read would have to wait for that fetch to end.
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 0);
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
-        this.runtime = runtime;
-        this.reader = runtime.own(TopicReader.open(settings));
-        this.cuts = runtime.own(new Cuts(runtime, generations));
-        runtime.follow(new TopicFollower(reader, this::poll));
+        this.config = config;
+        this.loop = loop;
+        this.admin = admin;
+        this.reader = lifecycle.own(TopicReader.open(settings));
+        this.cuts = lifecycle.own(new Cuts(config, loop, admin, generations));
+        lifecycle.follow(new TopicFollower(reader, this::poll));
     }
 
     @Override
     public TopicPartition of(EdgeId edge) {
-        return new TopicPartition(runtime.config().topics().deliveries(edge), 0);
+        return new TopicPartition(config.topics().deliveries(edge), 0);
     }
 
     @Override
@@ -82,8 +90,7 @@ public final class KafkaDeliveryLog implements DeliveryLog {
 
     @Override
     public void deleteBefore(EdgeId edge, long offset) {
-        var unused = runtime.admin()
-                .deleteRecords(Map.of(of(edge), RecordsToDelete.beforeOffset(offset)))
+        var unused = admin.deleteRecords(Map.of(of(edge), RecordsToDelete.beforeOffset(offset)))
                 .all()
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
@@ -97,19 +104,19 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     }
 
     private void poll() throws InterruptedException {
-        if (current != null && runtime.now() - currentSince > TURN.toMillis()) {
+        if (current != null && loop.now() - currentSince > TURN.toMillis()) {
             reads.add(current);
             current = null;
         }
         if (current == null) {
             current = reads.poll(IDLE.toMillis(), TimeUnit.MILLISECONDS);
-            currentSince = runtime.now();
+            currentSince = loop.now();
         }
         Read read = current;
         Batch batch = read == null ? null : attempt(read.log(), read.offset());
         if (read != null && batch != null) {
             current = null;
-            runtime.loop().execute(() -> read.result().complete(batch));
+            loop.execute(() -> read.result().complete(batch));
         }
     }
 

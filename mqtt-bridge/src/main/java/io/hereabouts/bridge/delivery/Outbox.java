@@ -126,7 +126,7 @@ public final class Outbox {
      */
     public void connected(Link link, @Nullable Storage persistent, long now) {
         disconnected();
-        Connection opened = new Connection(link, outboxes.limits.window());
+        Connection opened = new Connection(link, outboxes.maxInFlight);
         opened.mayBeSlow = isEmpty();
         connection = opened;
         storage = persistent;
@@ -178,8 +178,8 @@ public final class Outbox {
         }
         int bytes = copy.ref.loadedBytes();
         while (!qos0.isEmpty()
-                && qos0Bytes + bytes > Math.min(outboxes.limits.bytes(), outboxes.payloads.available(user))) {
-            boolean discardsOldest = outboxes.limits.discardsOldest();
+                && qos0Bytes + bytes > Math.min(outboxes.limits.queueBytes(), outboxes.payloads.available(user))) {
+            boolean discardsOldest = outboxes.discardsOldest();
             overflowed(discardsOldest ? removeQos0() : copy);
             if (!discardsOldest) {
                 return;
@@ -202,10 +202,10 @@ public final class Outbox {
     /** Enforces the limits on length and memory. Returns false if the new copy itself was dropped. */
     private boolean makeSpaceFor(Copy copy, long now) {
         Copy oldest = waiting.peek();
-        if (oldest == null || (waiting.size() + window.size() < outboxes.limits.messages() && findMemory(now))) {
+        if (oldest == null || (waiting.size() + window.size() < outboxes.maxMessages && findMemory(now))) {
             return true;
         }
-        if (outboxes.limits.discardsOldest() || whyUndeliverable(oldest, now) != null) {
+        if (outboxes.discardsOldest() || whyUndeliverable(oldest, now) != null) {
             dropOldest(now);
             return true;
         }

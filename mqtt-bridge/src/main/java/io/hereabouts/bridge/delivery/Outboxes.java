@@ -6,6 +6,7 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.Keys;
@@ -66,7 +67,9 @@ public final class Outboxes {
     /** A page of an ended session that has copies for other members of shared subscriptions. */
     private record OrphanedPage(String client, Page page) {}
 
-    final EdgeConfig.Queues limits;
+    final StackSettings.Edge limits;
+    final int maxInFlight;
+    final int maxMessages;
     final long retentionMillis;
     final EdgeMetrics metrics;
     final InstantSource clock;
@@ -97,7 +100,9 @@ public final class Outboxes {
             Reassigner shared) {
         this.fanOut = fanOut;
         this.names = config.names();
-        this.limits = config.queues();
+        this.limits = config.edgeSettings();
+        this.maxInFlight = config.tuning().window();
+        this.maxMessages = limits.queueMessages().orElse(Integer.MAX_VALUE);
         this.retentionMillis = config.topics().deliveryRetention().toMillis();
         this.metrics = metrics;
         this.clock = clock;
@@ -105,6 +110,10 @@ public final class Outboxes {
         this.queues = new SharedBudget(limits.bufferBytes());
         this.loader = new MessageLoader(logs);
         this.shared = shared;
+    }
+
+    boolean discardsOldest() {
+        return limits.queueStrategy() == StackSettings.QueueStrategy.DISCARD_OLDEST;
     }
 
     public FanOut fanOut() {
@@ -381,7 +390,7 @@ public final class Outboxes {
 
     /** Disconnects a client that does not keep up, if that is configured. The session and its queue remain. */
     void slow(Link link) {
-        if (limits.disconnectsSlow()) {
+        if (limits.slowClients() == StackSettings.SlowClients.DISCONNECT) {
             metrics.refused("connection", "slow");
             link.disconnect(ReasonCode.QUOTA_EXCEEDED, "too much waits for the client: it does not keep up");
         }

@@ -25,24 +25,24 @@ public final class Placeholder {
     /** As {@link #waitingIndex}, for the QoS 0 queue. */
     long qos0Index;
 
-    private final Outboxes all;
+    private final Outboxes outboxes;
     private final Outbox outbox;
     private @Nullable Runnable task;
     private long chargedBytes;
     private boolean open = true;
 
-    private Placeholder(Outboxes all, Outbox outbox) {
-        this.all = all;
+    private Placeholder(Outboxes outboxes, Outbox outbox) {
+        this.outboxes = outboxes;
         this.outbox = outbox;
     }
 
     /** Appends a placeholder to the client's queues. Returns null if the client has no session. */
-    public static @Nullable Placeholder append(Outboxes all, String client) {
-        Outbox outbox = all.of(client);
+    public static @Nullable Placeholder append(Outboxes outboxes, String client) {
+        Outbox outbox = outboxes.of(client);
         if (outbox == null) {
             return null;
         }
-        var placeholder = new Placeholder(all, outbox);
+        var placeholder = new Placeholder(outboxes, outbox);
         outbox.append(placeholder);
         return placeholder;
     }
@@ -55,13 +55,13 @@ public final class Placeholder {
         long bytes = OVERHEAD_BYTES + MESSAGE_BYTES * messages;
         boolean isFirstAndShort =
                 outbox.placeholders.size() == 1 && chargedBytes == 0 && messages <= CopyQueue.PAGE_SIZE;
-        if (!isFirstAndShort && bytes > all.payloads.available(outbox.user)) {
+        if (!isFirstAndShort && bytes > outboxes.payloads.available(outbox.user)) {
             for (int i = 0; i < messages; i++) {
-                all.dropped(outbox.client, qos, DropReason.CLIENT_QUEUE_FULL);
+                outboxes.dropped(outbox.client, qos, DropReason.CLIENT_QUEUE_FULL);
             }
             return false;
         }
-        all.payloads.add(outbox.user, bytes);
+        outboxes.payloads.add(outbox.user, bytes);
         chargedBytes += bytes;
         return true;
     }
@@ -69,7 +69,7 @@ public final class Placeholder {
     /** Runs the task once, when no copy waits before the placeholder. The task must not call the outbox directly. */
     public void whenAtHead(Runnable next) {
         task = next;
-        outbox.pumpAndFlush(all.clock.millis());
+        outbox.pumpAndFlush(outboxes.clock.millis());
     }
 
     void reachedHead() {
@@ -82,7 +82,7 @@ public final class Placeholder {
 
     /** The size in bytes at which a batch is complete; at least 1. */
     public long batchBytes() {
-        return Math.max(1, Math.min(MAX_BATCH_BYTES, all.payloads.available(outbox.user)));
+        return Math.max(1, Math.min(MAX_BATCH_BYTES, outboxes.payloads.available(outbox.user)));
     }
 
     /** Inserts copies before the placeholder, which must be at the head. Does nothing if the session is gone. */
@@ -95,13 +95,13 @@ public final class Placeholder {
     /** Lets the copies behind the placeholder pass. */
     public void close() {
         release();
-        outbox.pumpAndFlush(all.clock.millis());
+        outbox.pumpAndFlush(outboxes.clock.millis());
     }
 
     void release() {
         open = false;
         outbox.placeholders.remove(this);
-        all.payloads.add(outbox.user, -chargedBytes);
+        outboxes.payloads.add(outbox.user, -chargedBytes);
         chargedBytes = 0;
     }
 }

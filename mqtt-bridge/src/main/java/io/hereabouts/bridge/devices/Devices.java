@@ -2,7 +2,8 @@ package io.hereabouts.bridge.devices;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.WatchedFile;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import java.util.Optional;
 
 /** Provides the devices file of an edge, and reloads the file when it changes. Thread-safe. */
@@ -11,16 +12,16 @@ public final class Devices {
     private final Optional<WatchedFile<DevicesFile>> file;
 
     /** @throws IllegalStateException if the file is invalid; the message lists all problems */
-    public Devices(EdgeRuntime runtime) {
-        EdgeConfig.Mqtt mqtt = runtime.config().mqtt();
-        this.file = mqtt.files()
+    public Devices(EdgeLifecycle lifecycle, EdgeConfig config, EdgeMetrics metrics) {
+        this.file = config.settings()
                 .devices()
-                .map(settings -> runtime.own(new WatchedFile<>(
+                .file()
+                .map(path -> lifecycle.own(new WatchedFile<>(
                         "devices.file",
-                        settings.file(),
-                        settings.reload(),
-                        text -> DevicesFile.parse(text, mqtt.descriptors()),
-                        runtime.metrics()::devicesReload)));
+                        path,
+                        config.settings().security().reload(),
+                        text -> DevicesFile.parse(text, config.descriptors()),
+                        metrics::devicesReload)));
     }
 
     /** The contents of the last valid version of the file. */

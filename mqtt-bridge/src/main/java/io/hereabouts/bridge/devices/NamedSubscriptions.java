@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.devices;
 
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Security;
@@ -36,7 +36,8 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
 
     private static final Logger LOG = LoggerFactory.getLogger(NamedSubscriptions.class);
 
-    private final EdgeRuntime runtime;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final Devices devices;
     private final Security security;
     private final SubscriptionTable table;
@@ -50,8 +51,10 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
     private final Set<Subscription.Key> underWay = new HashSet<>();
     private final Set<Subscription.Key> failed = new HashSet<>();
 
-    public NamedSubscriptions(EdgeRuntime runtime, Devices devices, Security security, SubscriptionTable table) {
-        this.runtime = runtime;
+    public NamedSubscriptions(
+            EdgeLoop loop, EdgeMetrics metrics, Devices devices, Security security, SubscriptionTable table) {
+        this.loop = loop;
+        this.metrics = metrics;
         this.devices = devices;
         this.security = security;
         this.table = table;
@@ -59,13 +62,13 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
 
     /** Starts applying changes of the devices file. Must be called before the runtime starts. */
     public void follow(SubscriptionService service) {
-        devices.onChange(() -> runtime.loop().execute(() -> table.forEach(this::check)));
-        runtime.every(EdgeRuntime.TICK, () -> {
+        devices.onChange(() -> loop.execute(() -> table.forEach(this::check)));
+        loop.every(EdgeLoop.TICK, () -> {
             List<Subscription.Key> keys = List.copyOf(due);
             due.clear();
             keys.forEach(key -> reconcile(key, service));
         });
-        runtime.every(EdgeRuntime.SWEEP, () -> {
+        loop.every(EdgeLoop.SWEEP, () -> {
             due.addAll(failed);
             failed.clear();
         });
@@ -78,6 +81,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
 
     /** Records the ACL of a client that has connected, so that changed definitions can be authorized for it. */
     public void admitted(String client, Acl acl) {
+        loop.assertInLoop();
         if (acls.put(client, acl) == null) {
             table.ofClient(client).forEach(this::check);
         }
@@ -150,7 +154,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
     private void suspend(Subscription served, String why, SubscriptionService service) {
         if (!served.constraint().isSuspended() && served.equals(table.get(served.key()))) {
             LOG.warn("Suspending subscription {} of client {}: {}", served.subscribed(), served.client(), why);
-            runtime.metrics().refused("subscribe", "suspended");
+            metrics.refused("subscribe", "suspended");
             service.suspend(served);
         }
     }

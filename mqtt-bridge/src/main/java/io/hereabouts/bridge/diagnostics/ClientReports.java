@@ -6,7 +6,7 @@ import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Futures;
-import io.hereabouts.bridge.session.SessionDirectory;
+import io.hereabouts.bridge.session.ClientDirectory;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -40,12 +40,12 @@ public final class ClientReports {
 
     private final EdgeLoop loop;
     private final Devices devices;
-    private final SessionDirectory sessions;
+    private final ClientDirectory sessions;
     private final Subscriptions subscriptions;
     private final Outboxes outboxes;
 
     public ClientReports(
-            EdgeLoop loop, SessionDirectory sessions, Subscriptions subscriptions, Outboxes outboxes, Devices devices) {
+            EdgeLoop loop, ClientDirectory sessions, Subscriptions subscriptions, Outboxes outboxes, Devices devices) {
         this.devices = devices;
         this.loop = loop;
         this.sessions = sessions;
@@ -79,7 +79,7 @@ public final class ClientReports {
         String text = search.toLowerCase(Locale.ROOT);
         Predicate<String> matches =
                 value -> text.isEmpty() || value.toLowerCase(Locale.ROOT).contains(text);
-        List<SessionDirectory.Entry> found = sessions.all()
+        List<ClientDirectory.Entry> found = sessions.all()
                 .filter(each -> matches.test(each.client())
                         || matches.test(each.remote().user())
                         || matches.test(each.remote().address()))
@@ -92,7 +92,7 @@ public final class ClientReports {
      */
     public Paging.Page<SubscriptionInfo> subscriptions(@Nullable String client, Paging paging, Disclosure disclosure) {
         List<String> clients = client == null
-                ? sessions.all().map(SessionDirectory.Entry::client).toList()
+                ? sessions.all().map(ClientDirectory.Entry::client).toList()
                 : List.of(client);
         List<Integer> counts = inSlices(clients, subscriptions.table()::countOf);
         List<SubscriptionInfo> items = new ArrayList<>();
@@ -114,7 +114,7 @@ public final class ClientReports {
      *     empty for no checks
      * @throws IllegalArgumentException if a value of the publication is invalid; the message names it
      */
-    public Diagnosis diagnose(SessionDirectory.Entry session, Map<String, String> publication, Disclosure disclosure) {
+    public Diagnosis diagnose(ClientDirectory.Entry session, Map<String, String> publication, Disclosure disclosure) {
         ByteBuffer payload = StandardCharsets.UTF_8.encode(publication.getOrDefault("payload", ""));
         Optional<RuleReport> rule = Optional.ofNullable(publication.get("topic"))
                 .map(TopicName::parse)
@@ -139,7 +139,7 @@ public final class ClientReports {
         return results;
     }
 
-    private ClientInfo info(SessionDirectory.Entry session) {
+    private ClientInfo info(ClientDirectory.Entry session) {
         String client = session.client();
         Outboxes.Backlog backlog = outboxes.backlog(client);
         return new ClientInfo(

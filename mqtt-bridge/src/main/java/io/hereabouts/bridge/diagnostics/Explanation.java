@@ -17,8 +17,8 @@ import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -155,7 +155,7 @@ public final class Explanation {
     }
 
     private List<Path> explain(String client, Disclosure disclosure) throws InterruptedException, ExecutionException {
-        SessionRegistry sessions = SessionRegistry.read(kafka, topics, client::equals);
+        StoredSessions sessions = StoredSessions.read(kafka, topics, client::equals);
         StoredClaim owner = sessions.owner(client).orElse(null);
         List<Subscription> subscriptions = owner == null
                 ? List.of()

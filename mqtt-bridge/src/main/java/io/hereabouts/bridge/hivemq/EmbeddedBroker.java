@@ -7,7 +7,9 @@ import com.hivemq.embedded.EmbeddedHiveMQ;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.connection.Connections;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.netty.channel.Channel;
 import java.io.IOException;
@@ -50,21 +52,23 @@ public final class EmbeddedBroker implements AutoCloseable {
      *
      * @throws IllegalStateException if HiveMQ does not start, or is not the supported version
      */
-    public static EmbeddedBroker launch(EdgeRuntime runtime, Connections connections) throws InterruptedException {
-        EdgeConfig config = runtime.config();
-        Listeners listeners = config.mqtt().listeners();
+    public static EmbeddedBroker launch(
+            EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop, EdgeMetrics metrics, Connections connections)
+            throws InterruptedException {
+        Listeners listeners = config.listeners();
         Set<Executor> eventLoops = ConcurrentHashMap.newKeySet();
-        EmbeddedBroker broker = runtime.own(start(listeners, config.mqtt().maxPacket(), channel -> {
-            ConnectionHandler.install(
-                    channel, connections::connect, config.timing().publishTimeout(), runtime.clock());
-            if (listeners.proxyProtocol()) {
-                ProxyHeaderHandler.install(channel, () -> runtime.metrics().refused("connection", "no_proxy_header"));
-            }
-            if (eventLoops.add(channel.eventLoop())) {
-                runtime.watchdog().watch("an MQTT event loop", channel.eventLoop());
-            }
-        }));
-        runtime.checkReadiness(broker::checkListener);
+        EmbeddedBroker broker =
+                lifecycle.own(start(listeners, config.settings().mqtt().maxPacket(), channel -> {
+                    ConnectionHandler.install(
+                            channel, connections::connect, config.edgeSettings().publishTimeout(), loop.clock());
+                    if (listeners.proxyProtocol()) {
+                        ProxyHeaderHandler.install(channel, () -> metrics.refused("connection", "no_proxy_header"));
+                    }
+                    if (eventLoops.add(channel.eventLoop())) {
+                        lifecycle.watchdog().watch("an MQTT event loop", channel.eventLoop());
+                    }
+                }));
+        lifecycle.checkReadiness(broker::checkListener);
         return broker;
     }
 

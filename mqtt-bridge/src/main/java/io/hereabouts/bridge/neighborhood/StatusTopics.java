@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.neighborhood;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
@@ -30,25 +31,27 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         void send(List<Subscription> matching, Publication message);
     }
 
-    private final EdgeRuntime runtime;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
     private final Subscriptions subscriptions;
     private final Sender sender;
     private final StatusBoard board;
     private final List<Subscription> ofPacket = new ArrayList<>();
 
-    public StatusTopics(EdgeRuntime runtime, Subscriptions subscriptions, Sender sender) {
-        this.runtime = runtime;
+    public StatusTopics(EdgeConfig config, EdgeLoop loop, Subscriptions subscriptions, Sender sender) {
+        this.config = config;
+        this.loop = loop;
         this.subscriptions = subscriptions;
         this.board = new StatusBoard(subscriptions.table(), subscriptions::mayInspect, this::send);
         this.sender = sender;
-        runtime.every(EdgeRuntime.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
+        loop.every(EdgeLoop.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
     }
 
     private void send(String client, String topic, String neighborhoodId, byte[] json) {
         List<Subscription> matching = subscriptions.table().unroutedOf(client).stream()
                 .filter(each -> each.topicFilter().matches(topic))
                 .toList();
-        var id = new UserProperty(runtime.config().names().neighborhoodId(), neighborhoodId);
+        var id = new UserProperty(config.names().neighborhoodId(), neighborhoodId);
         sender.send(
                 matching,
                 new Publication(
@@ -57,10 +60,10 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
                         null,
                         "",
                         "",
-                        runtime.config().edge().value(),
+                        config.edge().value(),
                         0,
                         false,
-                        runtime.now(),
+                        loop.now(),
                         null,
                         1,
                         "application/json",
@@ -72,6 +75,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
 
     /** The status of a neighborhood, if this edge holds the neighborhood and the client may inspect it. */
     public Optional<NeighborhoodStatus> of(String client, NeighborhoodId neighborhood) {
+        loop.assertInLoop();
         return board.of(neighborhood)
                 .filter(status -> subscriptions.mayInspect(client, neighborhood))
                 .map(status -> new NeighborhoodStatus(
@@ -86,6 +90,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
 
     /** Records the status from a resolver's answer. Call it before the answer closes the request. */
     public void resolved(Resolved answer) {
+        loop.assertInLoop();
         NeighborhoodId neighborhood = subscriptions.requested(answer.getRequestId());
         if (neighborhood != null && answer.getReasonCode() == ReasonCode.SUCCESS.code()) {
             board.resolved(new Status(
@@ -100,6 +105,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
 
     /** Publishes a status that a resolver reports after the world has changed. */
     public void changed(NeighborhoodStatus status) throws UndecodableException {
+        loop.assertInLoop();
         try {
             board.changed(new Status(
                     NeighborhoodId.of(status.getNeighborhood()),

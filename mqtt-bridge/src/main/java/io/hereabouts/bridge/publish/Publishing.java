@@ -2,7 +2,8 @@ package io.hereabouts.bridge.publish;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.EntityPoints;
@@ -10,6 +11,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.Framing;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -49,7 +51,7 @@ public final class Publishing {
     /** The estimated memory of a waiting publication, in addition to its encoded size. */
     private static final int WAITING_BYTES = 512;
 
-    private final EdgeRuntime runtime;
+    private final EdgeMetrics metrics;
     private final BooleanSupplier kafkaDown;
     private final Sink writer;
     private final RetainedSink retained;
@@ -59,24 +61,26 @@ public final class Publishing {
 
     /** @param known whether an entity may be published about */
     public Publishing(
-            EdgeRuntime runtime,
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeMetrics metrics,
             BooleanSupplier kafkaDown,
             Sink writer,
             RetainedSink retained,
             Predicate<EntityId> known) {
-        this.points = followPoints(runtime);
-        this.runtime = runtime;
+        this.points = followPoints(lifecycle, config);
+        this.metrics = metrics;
         this.kafkaDown = kafkaDown;
         this.writer = writer;
         this.retained = retained;
-        this.rules = new PublishRules(runtime.config().names().entity(), known);
+        this.rules = new PublishRules(config.names().entity(), known);
     }
 
     /** Reads the points for {@code edge.locate-entities}, which blocks, and then follows them while the edge runs. */
-    private static EntityPoints followPoints(EdgeRuntime runtime) {
-        EdgeConfig config = runtime.config();
-        EntityPoints points = new EntityPoints(config.publish().locations().entities());
-        points.load(config.kafka(), config.topics(), runtime.clientId("points")).ifPresent(runtime::follow);
+    private static EntityPoints followPoints(EdgeLifecycle lifecycle, EdgeConfig config) {
+        EntityPoints points =
+                new EntityPoints(config.edgeSettings().locateEntities().orElse(List.of()));
+        points.load(config.kafka(), config.topics(), config.clientId("points")).ifPresent(lifecycle::follow);
         return points;
     }
 
@@ -136,7 +140,7 @@ public final class Publishing {
         if (fitsRetainedMemory(user, key, publication)) {
             return publication;
         }
-        runtime.metrics().refused("publish", Reason.RETAINED_FULL.tag());
+        metrics.refused("publish", Reason.RETAINED_FULL.tag());
         return Publication.newBuilder(publication).setRetain(false).build();
     }
 
@@ -204,9 +208,9 @@ public final class Publishing {
     /** Counts the final result of a {@link #write}. */
     public void count(int qos, boolean stored) {
         if (stored) {
-            runtime.metrics().published(qos);
+            metrics.published(qos);
         } else {
-            runtime.metrics().dropped(DropReason.KAFKA, qos);
+            metrics.dropped(DropReason.KAFKA, qos);
         }
     }
 }

@@ -1,14 +1,17 @@
 package io.hereabouts.bridge.relay;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.session.Sessions;
+import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.Members;
 import io.hereabouts.schemas.avro.Publication;
@@ -34,7 +37,9 @@ public final class FieldEdges {
 
     private record Backlog(long publications, long reportedAt) {}
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
     private final SubscriptionTable table;
     private final StatusTopics statuses;
     private final Supplier<Generations> generations;
@@ -46,23 +51,28 @@ public final class FieldEdges {
     private @Nullable MemberReader members;
 
     public FieldEdges(
-            EdgeRuntime runtime,
-            SessionRegistry registry,
-            Sessions sessions,
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            StoredSessions registry,
+            SessionService sessions,
             SubscriptionTable table,
             StatusTopics statuses,
             Supplier<Generations> generations) {
-        this.runtime = runtime;
+        this.lifecycle = lifecycle;
+        this.config = config;
+        this.loop = loop;
         this.table = table;
         this.statuses = statuses;
         this.generations = generations;
-        this.uploads = new Uploads(registry, runtime.clock(), runtime.metrics()::duplicate);
-        runtime.every(Peers.ROUND, () -> uploads.store(sessions::store));
-        runtime.onClose(() -> uploads.store(sessions::store));
-        runtime.every(EdgeRuntime.SWEEP, () -> backlogs.values()
-                .removeIf(each -> runtime.now() - each.reportedAt > SILENCE_MILLIS));
-        runtime.sampledGauge("hereabouts.edge.field.edges", backlogs::size);
-        runtime.sampledGauge("hereabouts.edge.field.backlog", () -> backlogs.values().stream()
+        this.uploads = new Uploads(registry, loop.clock(), metrics::duplicate);
+        loop.every(Peers.ROUND, () -> uploads.store(sessions::store));
+        lifecycle.onClose(() -> uploads.store(sessions::store));
+        loop.every(EdgeLoop.SWEEP, () -> backlogs.values()
+                .removeIf(each -> loop.now() - each.reportedAt > SILENCE_MILLIS));
+        metrics.sampledGauge(loop, "hereabouts.edge.field.edges", backlogs::size);
+        metrics.sampledGauge(loop, "hereabouts.edge.field.backlog", () -> backlogs.values().stream()
                 .mapToLong(Backlog::publications)
                 .sum());
     }
@@ -80,8 +90,7 @@ public final class FieldEdges {
      * @throws UndecodableException if no PUBLISH packet could deliver the publication
      */
     public Publication unwrap(RelayedPublication relayed) throws UndecodableException {
-        Publication publication =
-                UplinkProtocol.unwrap(relayed, runtime.now(), runtime.config().names());
+        Publication publication = UplinkProtocol.unwrap(relayed, loop.now(), config.names());
         return Message.of(relayed.getKey(), publication, 0).publication();
     }
 
@@ -112,8 +121,8 @@ public final class FieldEdges {
      * reported one
      */
     public void report(String client, FieldReport report, Consumer<Members> answer) {
-        runtime.loop().execute(() -> {
-            backlogs.put(client, new Backlog(report.getBacklog(), runtime.now()));
+        loop.execute(() -> {
+            backlogs.put(client, new Backlog(report.getBacklog(), loop.now()));
             table.ofClient(client).stream()
                     .map(Subscription::neighborhood)
                     .filter(NeighborhoodId::hasMembers)
@@ -131,8 +140,8 @@ public final class FieldEdges {
 
     private MemberReader members() {
         if (members == null) {
-            members = new MemberReader(runtime, generations);
-            runtime.follow(members.follower());
+            members = new MemberReader(config, loop, generations);
+            lifecycle.follow(members.follower());
         }
         return members;
     }

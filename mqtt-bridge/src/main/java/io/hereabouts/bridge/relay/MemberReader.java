@@ -1,7 +1,8 @@
 package io.hereabouts.bridge.relay;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
@@ -47,7 +48,7 @@ final class MemberReader {
 
     private record Packed(int count, ByteBuffer ids, String digest) {}
 
-    private final EdgeRuntime runtime;
+    private final EdgeLoop loop;
     private final TopicReader reader;
     private final MembershipCache cache;
     private final BlockingQueue<Question> asked = new LinkedBlockingQueue<>(100_000);
@@ -55,10 +56,10 @@ final class MemberReader {
     private final Map<NeighborhoodId, Long> askedAt = new HashMap<>();
     private final Map<NeighborhoodId, Packed> packed = new HashMap<>();
 
-    MemberReader(EdgeRuntime runtime, Supplier<Generations> generations) {
-        this.runtime = runtime;
-        this.reader = TopicReader.open(runtime.config().kafka().committedConsumer(runtime.clientId("members")));
-        this.cache = new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ false);
+    MemberReader(EdgeConfig config, EdgeLoop loop, Supplier<Generations> generations) {
+        this.loop = loop;
+        this.reader = TopicReader.open(config.kafka().committedConsumer(config.clientId("members")));
+        this.cache = new MembershipCache(reader, config.topics(), generations, /* reportsEntries= */ false);
     }
 
     TopicFollower follower() {
@@ -78,7 +79,7 @@ final class MemberReader {
             Optional.ofNullable(asked.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS)).ifPresent(open::add);
             asked.drainTo(open);
         }
-        long now = runtime.now();
+        long now = loop.now();
         open.forEach(question -> askedAt.put(question.neighborhood(), now));
         askedAt.values().removeIf(at -> now - at > FOLLOW_MILLIS);
         packed.keySet().retainAll(askedAt.keySet());

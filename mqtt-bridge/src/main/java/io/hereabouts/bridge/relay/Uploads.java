@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.relay;
 
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.UploadWatermark;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;
@@ -52,13 +52,13 @@ final class Uploads {
         }
     }
 
-    private final SessionRegistry registry;
+    private final StoredSessions registry;
     private final InstantSource clock;
     private final Runnable duplicate;
     private final Map<SessionKey, Chain> chains = new HashMap<>();
 
     /** @param duplicate called for each duplicate upload */
-    Uploads(SessionRegistry registry, InstantSource clock, Runnable duplicate) {
+    Uploads(StoredSessions registry, InstantSource clock, Runnable duplicate) {
         this.registry = registry;
         this.clock = clock;
         this.duplicate = duplicate;

@@ -1,12 +1,15 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryInterceptor;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetainedPublications implements RetainedSource, DeliveryInterceptor {
 
-    private final EdgeRuntime runtime;
+    private final EdgeConfig config;
+    private final Admin admin;
     private final Supplier<Generations> generations;
     private final RetainedWriter writer;
     private final RetainedReader reader;
@@ -31,22 +36,27 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
 
     /** Blocks until the Kafka topic {@code retained} has been read to its end. */
     public RetainedPublications(
-            EdgeRuntime runtime,
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Admin admin,
             PublicationWriter publications,
             Supplier<Generations> generations,
             Subscriptions subscriptions,
             Outboxes outboxes) {
-        RetainedTable table = new RetainedTable(runtime.config().publish().retainedBytes());
-        this.runtime = runtime;
+        RetainedTable table = new RetainedTable(config.edgeSettings().retainedBytes());
+        this.config = config;
+        this.admin = admin;
         this.generations = generations;
-        this.writer = new RetainedWriter(publications, runtime.config().topics().retained(), table, runtime.clock());
-        this.reader = RetainedReader.load(runtime, table, writer, generations);
-        this.deliveries = new RetainedDeliveries(
-                subscriptions.table(), table, outboxes, runtime.loop(), runtime.clock(), reader::submit);
-        runtime.every(EdgeRuntime.SWEEP, deliveries::sweep);
-        runtime.every(EdgeRuntime.SWEEP, () -> reader.follow(subscriptions.neighborhoods()));
-        runtime.gauge("hereabouts.edge.retained", table::size);
-        runtime.gauge("hereabouts.edge.retained.bytes", table::bytes);
+        this.writer = new RetainedWriter(publications, config.topics().retained(), table, loop.clock());
+        this.reader = RetainedReader.load(lifecycle, config, loop, metrics, admin, table, writer, generations);
+        this.deliveries =
+                new RetainedDeliveries(subscriptions.table(), table, outboxes, loop, loop.clock(), reader::submit);
+        loop.every(EdgeLoop.SWEEP, deliveries::sweep);
+        loop.every(EdgeLoop.SWEEP, () -> reader.follow(subscriptions.neighborhoods()));
+        metrics.gauge("hereabouts.edge.retained", table::size);
+        metrics.gauge("hereabouts.edge.retained.bytes", table::bytes);
     }
 
     /** Where publications with RETAIN are written. Thread-safe. */
@@ -60,7 +70,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
      * @param dispatched how far the edge has dispatched its deliveries; called on the reader thread
      */
     public void start(Supplier<LogPosition> dispatched) {
-        reader.start(new RoutingWatermark(runtime, dispatched, generations.get()), deliveries);
+        reader.start(new RoutingWatermark(config, admin, dispatched, generations.get()), deliveries);
     }
 
     @Override

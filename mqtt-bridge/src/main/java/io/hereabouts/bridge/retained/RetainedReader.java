@@ -1,7 +1,10 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
@@ -26,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -62,7 +66,10 @@ final class RetainedReader {
     /** A lookup that needs members. While nothing is retained, no members are read, and it waits out its grace period. */
     private record NeedsMembers(RetainedLookup lookup, long until) {}
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final Admin admin;
     private final TopicReader reader;
     private final RetainedTable table;
     private final RetainedWriter writer;
@@ -82,38 +89,52 @@ final class RetainedReader {
     private final AtomicBoolean idle = new AtomicBoolean();
 
     private RetainedReader(
-            EdgeRuntime runtime,
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Admin admin,
             TopicReader reader,
             RetainedTable table,
             RetainedWriter writer,
             Supplier<Generations> generations) {
-        this.runtime = runtime;
+        this.lifecycle = lifecycle;
+        this.config = config;
+        this.loop = loop;
+        this.admin = admin;
         this.reader = reader;
         this.table = table;
         this.writer = writer;
         this.generations = generations;
-        this.members = new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ true);
-        this.log = new RetainedLog(table, () -> runtime.metrics().ignored("undecodable"));
-        this.graceMillis =
-                runtime.config().timing().publishTimeout().plus(GRACE).toMillis();
+        this.members = new MembershipCache(reader, config.topics(), generations, /* reportsEntries= */ true);
+        this.log = new RetainedLog(table, () -> metrics.ignored("undecodable"));
+        this.graceMillis = config.edgeSettings().publishTimeout().plus(GRACE).toMillis();
         this.feed = new RetainedFeed(table, members, graceMillis);
-        this.partitions = reader.partitionsOf(runtime.config().topics().retained());
+        this.partitions = reader.partitionsOf(config.topics().retained());
     }
 
     /** Reads the Kafka topic of retained publications to its end. */
     static RetainedReader load(
-            EdgeRuntime runtime, RetainedTable table, RetainedWriter writer, Supplier<Generations> generations) {
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Admin admin,
+            RetainedTable table,
+            RetainedWriter writer,
+            Supplier<Generations> generations) {
         TopicReader reader =
-                runtime.own(TopicReader.open(runtime.config().kafka().committedConsumer(runtime.clientId("retained"))));
-        RetainedReader loaded = new RetainedReader(runtime, reader, table, writer, generations);
+                lifecycle.own(TopicReader.open(config.kafka().committedConsumer(config.clientId("retained"))));
+        RetainedReader loaded =
+                new RetainedReader(lifecycle, config, loop, metrics, admin, reader, table, writer, generations);
         reader.assign(loaded.partitions).readToEnd(record -> loaded.log.apply(record, loaded.feed));
-        table.expire(runtime.now());
+        table.expire(loop.now());
         return loaded;
     }
 
     /** @param deliveries called on the edge loop */
     void start(RoutingWatermark watermark, RetainedDeliveries deliveries) {
-        runtime.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries)));
+        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries)));
     }
 
     /** Begins a lookup. Thread-safe. */
@@ -137,7 +158,7 @@ final class RetainedReader {
                 watermark.isReached(retained.position(), retained.key().entity());
         passRetainedBarrier(routed);
         passMembersBarrier(routed);
-        long now = runtime.now();
+        long now = loop.now();
         feed.tick(now);
         if (now >= sweepAt) {
             sweepAt = now + SWEEP_MILLIS;
@@ -180,10 +201,10 @@ final class RetainedReader {
         for (RetainedLookup lookup : retainedBarrier.lookups()) {
             submitted.remove();
             if (lookup.neighborhoods().findAny().isEmpty()) {
-                feed.search(lookup, routed, runtime.now());
+                feed.search(lookup, routed, loop.now());
                 continue;
             }
-            needMembers.add(new NeedsMembers(lookup, runtime.now() + graceMillis));
+            needMembers.add(new NeedsMembers(lookup, loop.now() + graceMillis));
             // Reading members takes long, so the SUBSCRIBE waits for them only if a topic name matches.
             if (lookup.requests().stream().allMatch(request -> table.matching(request.subscription.topicFilter(), 1)
                     .isEmpty())) {
@@ -197,7 +218,7 @@ final class RetainedReader {
         // A new neighborhood rewinds the consumer, so none is added while lookups wait for the end of filters.
         members.follow(membersBarrier == null ? neededNeighborhoods() : members.neighborhoods());
         if (membersBarrier == null && table.isEmpty()) {
-            while (!needMembers.isEmpty() && needMembers.element().until() <= runtime.now()) {
+            while (!needMembers.isEmpty() && needMembers.element().until() <= loop.now()) {
                 needMembers.remove().lookup().requests().forEach(request -> request.searchNumber = 0);
             }
         } else if (membersBarrier == null && !needMembers.isEmpty()) {
@@ -208,7 +229,7 @@ final class RetainedReader {
         if (membersBarrier != null && reader.hasReached(membersBarrier.ends())) {
             for (RetainedLookup lookup : membersBarrier.lookups()) {
                 needMembers.remove();
-                feed.search(lookup, routed, runtime.now());
+                feed.search(lookup, routed, loop.now());
             }
             membersBarrier = null;
         }
@@ -224,8 +245,7 @@ final class RetainedReader {
         var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs((int) LOOKUP_MILLIS);
         try {
             Map<TopicPartition, Long> ends = new HashMap<>();
-            runtime.admin()
-                    .listOffsets(latest, options)
+            admin.listOffsets(latest, options)
                     .all()
                     .get()
                     .forEach((partition, end) -> ends.put(partition, end.offset()));
@@ -247,22 +267,22 @@ final class RetainedReader {
     }
 
     private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries) {
-        if (record.topic().equals(runtime.config().topics().retained())) {
+        if (record.topic().equals(config.topics().retained())) {
             log.apply(record, feed);
             return;
         }
         members.apply(record).ifPresent(change -> {
             if (!change.left().isEmpty()) {
-                runtime.loop().execute(() -> deliveries.left(change.neighborhood(), change.left()));
+                loop.execute(() -> deliveries.left(change.neighborhood(), change.left()));
             }
             if (!change.entered().isEmpty()) {
-                feed.entered(change.neighborhood(), change.entered(), runtime.now());
+                feed.entered(change.neighborhood(), change.entered(), loop.now());
             }
         });
     }
 
     private void deliver(List<RetainedCandidate> due, RetainedDeliveries deliveries) throws InterruptedException {
-        inBatches(due, runtime.loop(), batch -> deliveries.deliver(batch, runtime.now()));
+        inBatches(due, loop, batch -> deliveries.deliver(batch, loop.now()));
     }
 
     /**

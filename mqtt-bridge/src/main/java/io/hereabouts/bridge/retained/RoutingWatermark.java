@@ -2,7 +2,6 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.LogPosition;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -48,9 +47,8 @@ final class RoutingWatermark {
     private int reachedGeneration;
     private Generations generations;
 
-    RoutingWatermark(EdgeRuntime runtime, Supplier<LogPosition> dispatched, Generations generations) {
-        EdgeConfig config = runtime.config();
-        this.admin = runtime.admin();
+    RoutingWatermark(EdgeConfig config, Admin admin, Supplier<LogPosition> dispatched, Generations generations) {
+        this.admin = admin;
         this.topics = config.topics();
         this.deliveries = new TopicPartition(topics.deliveries(config.edge()), 0);
         this.dispatched = dispatched;

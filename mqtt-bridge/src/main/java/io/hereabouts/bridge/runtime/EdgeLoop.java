@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.runtime.ops.DaemonThreads;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,42 +29,95 @@ import org.slf4j.LoggerFactory;
  */
 public final class EdgeLoop implements Executor, AutoCloseable {
 
+    /** The interval of timers that check deadlines. */
+    public static final Duration TICK = Duration.ofMillis(100);
+
+    /** The interval of timers that go through all clients or neighborhoods. */
+    public static final Duration SWEEP = Duration.ofSeconds(2);
+
+    private static final long POLL_MILLIS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(EdgeLoop.class);
 
+    private final Clock clock;
+    private final CompletableFuture<Void> timersStarted = new CompletableFuture<>();
     private final ExecutorService thread;
     private final ScheduledExecutorService timer;
     private final AtomicReference<@Nullable Runnable> probe = new AtomicReference<>();
+    private volatile @Nullable Thread current;
 
     /**
      * Starts a thread of this name.
      *
      * @param onFailure called on that thread with each unexpected exception; it must keep the state from being stored
      */
-    public EdgeLoop(String name, Consumer<Throwable> onFailure) {
+    public EdgeLoop(String name, Clock clock, Consumer<Throwable> onFailure) {
+        this.clock = clock;
         thread = Executors.newSingleThreadExecutor(worker -> {
             Thread created = DaemonThreads.named(name).newThread(worker);
             created.setUncaughtExceptionHandler((failed, error) -> onFailure.accept(error));
+            current = created;
             return created;
         });
         timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(name + "-timer"));
     }
 
-    /** Runs the task every interval, unless the last run is still waiting for its turn. */
-    @SuppressWarnings("FutureReturnValueIgnored") // guarded() lets nothing out
+    public Clock clock() {
+        return clock;
+    }
+
+    /** The current time in milliseconds since 1970. */
+    public long now() {
+        return clock.millis();
+    }
+
+    /** @throws IllegalStateException unless the calling thread is this loop */
+    public void assertInLoop() {
+        if (!Thread.currentThread().equals(current)) {
+            throw new IllegalStateException("Must run on the edge loop, but runs on thread "
+                    + Thread.currentThread().getName());
+        }
+    }
+
+    /** Runs the task at this interval once the edge has started. A run is skipped while the previous one is queued. */
     public void every(Duration interval, Runnable task) {
-        AtomicBoolean waiting = new AtomicBoolean();
-        timer.scheduleAtFixedRate(
-                () -> {
-                    if (waiting.compareAndSet(false, true)) {
-                        execute(() -> {
-                            waiting.set(false);
-                            task.run();
-                        });
-                    }
-                },
-                interval.toMillis(),
-                interval.toMillis(),
-                TimeUnit.MILLISECONDS);
+        AtomicBoolean queued = new AtomicBoolean();
+        Runnable tick = () -> {
+            if (queued.compareAndSet(false, true)) {
+                execute(() -> {
+                    queued.set(false);
+                    task.run();
+                });
+            }
+        };
+        long millis = interval.toMillis();
+        var unused = timersStarted.thenRun(() -> {
+            var unusedTimer = timer.scheduleAtFixedRate(tick, millis, millis, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    void startTimers() {
+        timersStarted.complete(null);
+    }
+
+    /**
+     * Blocks until a condition holds. The condition is evaluated on the loop, so the loop must not call this method.
+     *
+     * @return false after the timeout or an interrupt
+     */
+    public boolean await(BooleanSupplier condition, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try {
+            while (!submit(condition::getAsBoolean).join()) {
+                if (System.nanoTime() - deadline >= 0) {
+                    return false;
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     @Override
@@ -130,8 +185,8 @@ public final class EdgeLoop implements Executor, AutoCloseable {
     }
 
     private static void report(Throwable error) {
-        Thread current = Thread.currentThread();
-        current.getUncaughtExceptionHandler().uncaughtException(current, error);
+        Thread failed = Thread.currentThread();
+        failed.getUncaughtExceptionHandler().uncaughtException(failed, error);
     }
 
     @Override

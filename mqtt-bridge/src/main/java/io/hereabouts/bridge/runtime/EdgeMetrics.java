@@ -17,8 +17,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -38,6 +40,7 @@ public final class EdgeMetrics {
             .mapToObj(Duration::ofMillis)
             .toArray(Duration[]::new);
 
+    private final EdgeId edge;
     private final MeterRegistry registry;
     private final Map<String, Counter> counters = new ConcurrentHashMap<>();
     private final Counter[] published;
@@ -49,7 +52,8 @@ public final class EdgeMetrics {
     private final Counter lateFixes;
     private final Counter evictedTracks;
 
-    public EdgeMetrics(MeterRegistry registry) {
+    public EdgeMetrics(EdgeId edge, MeterRegistry registry) {
+        this.edge = edge;
         this.registry = registry;
         this.published = byQos(qos -> registry.counter("hereabouts.edge.published", "qos", qos), Counter[]::new);
         this.delivered = byQos(qos -> registry.counter("hereabouts.edge.delivered", "qos", qos), Counter[]::new);
@@ -271,16 +275,23 @@ public final class EdgeMetrics {
     }
 
     /** The value of a gauge, such as {@code lag}; null while it has none. */
-    public @Nullable Long value(String name, EdgeId edge) {
+    public @Nullable Long value(String name) {
         Gauge gauge = registry.find("hereabouts.edge." + name)
                 .tag("edge", edge.value())
                 .gauge();
         return gauge == null || Double.isNaN(gauge.value()) ? null : (long) gauge.value();
     }
 
-    /** Registers a value of one edge, which is read whenever somebody looks. */
-    void gauge(String name, EdgeId edge, Supplier<Number> value) {
+    /** Registers a gauge whose value any thread may read. */
+    public void gauge(String name, Supplier<Number> value) {
         Gauge.builder(name, value).tag("edge", edge.value()).register(registry);
+    }
+
+    /** Registers a gauge whose value is sampled on the edge loop at each {@link EdgeLoop#SWEEP}. */
+    public void sampledGauge(EdgeLoop loop, String name, LongSupplier value) {
+        AtomicLong sample = new AtomicLong();
+        gauge(name, sample::get);
+        loop.every(EdgeLoop.SWEEP, () -> sample.set(value.getAsLong()));
     }
 
     private void count(String name, String tag, String value) {

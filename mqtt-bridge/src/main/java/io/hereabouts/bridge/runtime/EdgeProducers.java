@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -20,19 +21,19 @@ public record EdgeProducers(
         EdgeProducer publications, EdgeProducer qos2, EdgeProducer control, BooleanSupplier kafkaDown) {
 
     /** @throws IllegalStateException if Kafka is unavailable */
-    public static EdgeProducers open(EdgeRuntime runtime, Generations generations) {
-        KafkaConnection kafka = runtime.config().kafka();
-        TopicCatalogue topics = runtime.config().topics();
-        Duration timeout = runtime.config().timing().publishTimeout();
+    public static EdgeProducers open(EdgeLifecycle lifecycle, EdgeConfig config, Generations generations) {
+        KafkaConnection kafka = config.kafka();
+        TopicCatalogue topics = config.topics();
+        Duration timeout = config.edgeSettings().publishTimeout();
         List<String> published = List.of(topics.at(generations.published()).publications(), topics.retained());
         List<String> control = List.of(topics.interests(), topics.edges());
         KafkaHealth health = new KafkaHealth();
-        runtime.checkReadiness(() ->
+        lifecycle.checkReadiness(() ->
                 health.isDown() ? Optional.of("Kafka does not answer: publications are refused") : Optional.empty());
         return new EdgeProducers(
-                runtime.own(EdgeProducer.open(kafka, runtime.clientId("publications"), timeout, published, health)),
-                runtime.own(EdgeProducer.openWithoutTimeout(kafka, runtime.clientId("publications-qos-2"), published)),
-                runtime.own(EdgeProducer.open(kafka, runtime.clientId("control"), timeout, control, health)),
+                lifecycle.own(EdgeProducer.open(kafka, config.clientId("publications"), timeout, published, health)),
+                lifecycle.own(EdgeProducer.openWithoutTimeout(kafka, config.clientId("publications-qos-2"), published)),
+                lifecycle.own(EdgeProducer.open(kafka, config.clientId("control"), timeout, control, health)),
                 health::isDown);
     }
 }

@@ -2,7 +2,7 @@ package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.share.Rendezvous;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,11 +25,11 @@ public final class Peers {
     private static final Duration UNRESPONSIVE = Duration.ofSeconds(3);
 
     private final EdgeId self;
-    private final SessionRegistry registry;
+    private final StoredSessions registry;
     private final Map<String, Long> heardIn = new HashMap<>();
     private long round;
 
-    public Peers(EdgeId self, SessionRegistry registry) {
+    public Peers(EdgeId self, StoredSessions registry) {
         this.self = self;
         this.registry = registry;
     }
@@ -39,13 +39,13 @@ public final class Peers {
     }
 
     /** The current content of the Kafka topic {@code sessions}. */
-    public SessionRegistry registry() {
+    public StoredSessions registry() {
         return registry;
     }
 
     /** The last checkpoint of an edge. */
     public Optional<EdgeCheckpoint> checkpoint(String edge) {
-        return Optional.ofNullable(registry.checkpoints().get(edge)).map(SessionRegistry.Checkpoint::value);
+        return Optional.ofNullable(registry.checkpoints().get(edge)).map(StoredSessions.Checkpoint::value);
     }
 
     /** Records that a checkpoint of that edge was read. */

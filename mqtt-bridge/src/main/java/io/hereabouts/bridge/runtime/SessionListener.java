@@ -2,7 +2,7 @@ package io.hereabouts.bridge.runtime;
 
 /**
  * A feature that keeps state for sessions. Listeners are called on the edge loop, in the order of their list, after the
- * {@link SessionTable} has been updated.
+ * {@link ClientAttributes} has been updated.
  */
 public interface SessionListener {
 

@@ -1,7 +1,8 @@
 package io.hereabouts.bridge.security;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -31,7 +32,8 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuthorizedEntityCache.class);
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeConfig config;
     private final Supplier<Generations> generations;
     private final Set<TopicFollower> followers = new HashSet<>();
 
@@ -48,8 +50,9 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
 
     private boolean closed;
 
-    AuthorizedEntityCache(EdgeRuntime runtime, Supplier<Generations> generations) {
-        this.runtime = runtime;
+    AuthorizedEntityCache(EdgeLifecycle lifecycle, EdgeConfig config, Supplier<Generations> generations) {
+        this.lifecycle = lifecycle;
+        this.config = config;
         this.generations = generations;
     }
 
@@ -57,7 +60,7 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
     @Override
     public void load(BooleanSupplier needsCategories) {
         loadIfNeeded(needsCategories.getAsBoolean());
-        runtime.config().mqtt().security().ifPresent(settings -> {
+        config.security().ifPresent(settings -> {
             long millis = settings.reload().toMillis();
             var unused = loader.scheduleWithFixedDelay(
                     () -> {
@@ -77,12 +80,12 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         EntityReader before = entities;
         boolean needed = categories
                 ? before == null || !before.hasCategories()
-                : before == null && runtime.config().publish().strictEntities();
+                : before == null && config.edgeSettings().strictEntities();
         if (!needed) {
             return;
         }
         EntityReader loaded =
-                EntityReader.load(reader("entities"), runtime.config().topics().entities(), categories);
+                EntityReader.load(reader("entities"), config.topics().entities(), categories);
         start(loaded.follower());
         entities = loaded;
         if (before != null) {
@@ -100,7 +103,7 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         if (members == null) {
             TopicReader reader = reader("filters");
             MembershipCache cache =
-                    new MembershipCache(reader, runtime.config().topics(), generations, /* reportsEntries= */ false);
+                    new MembershipCache(reader, config.topics(), generations, /* reportsEntries= */ false);
             members = cache;
             start(new TopicFollower(reader, () -> {
                 cache.follow(followed);
@@ -110,7 +113,7 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
     }
 
     private TopicReader reader(String part) {
-        return TopicReader.open(runtime.config().kafka().committedConsumer(runtime.clientId(part)));
+        return TopicReader.open(config.kafka().committedConsumer(config.clientId(part)));
     }
 
     private synchronized void start(TopicFollower follower) {
@@ -118,14 +121,14 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
             follower.close();
         } else {
             followers.add(follower);
-            runtime.watch(follower);
+            lifecycle.watch(follower);
             follower.start();
         }
     }
 
     private synchronized void stop(TopicFollower follower) {
         followers.remove(follower);
-        runtime.unwatch(follower);
+        lifecycle.unwatch(follower);
         follower.close();
     }
 

@@ -1,7 +1,9 @@
 package io.hereabouts.bridge.security;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -36,14 +38,31 @@ public final class Security {
     private final SharedBudget connections;
 
     /** @throws IllegalStateException if the security file is invalid; the message lists all problems */
-    public Security(EdgeRuntime runtime, Subscriptions subscriptions, Supplier<Generations> generations) {
-        this(runtime, subscriptions, new AuthorizedEntityCache(runtime, generations));
+    public Security(
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Subscriptions subscriptions,
+            Supplier<Generations> generations) {
+        this(
+                lifecycle,
+                config,
+                loop,
+                metrics,
+                subscriptions,
+                new AuthorizedEntityCache(lifecycle, config, generations));
     }
 
     /** Creates the authorization for a field edge, which has the members of neighborhoods but no world model. */
     public static Security withMembers(
-            EdgeRuntime runtime, Subscriptions subscriptions, BiPredicate<NeighborhoodId, EntityId> members) {
-        return new Security(runtime, subscriptions, new EntityLookup() {
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Subscriptions subscriptions,
+            BiPredicate<NeighborhoodId, EntityId> members) {
+        return new Security(lifecycle, config, loop, metrics, subscriptions, new EntityLookup() {
             @Override
             public void load(BooleanSupplier needsCategories) {
                 if (needsCategories.getAsBoolean()) {
@@ -65,31 +84,32 @@ public final class Security {
         });
     }
 
-    private Security(EdgeRuntime runtime, Subscriptions subscriptions, EntityLookup entities) {
-        EdgeConfig config = runtime.config();
-        this.strictEntities = config.publish().strictEntities();
-        int maxConnections = config.mqtt().listeners().maxConnections();
-        boolean isLimited = maxConnections > 0 && config.mqtt().security().isPresent();
+    private Security(
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Subscriptions subscriptions,
+            EntityLookup entities) {
+        this.strictEntities = config.edgeSettings().strictEntities();
+        int maxConnections = config.listeners().maxConnections();
+        boolean isLimited = maxConnections > 0 && config.security().isPresent();
         this.connections = new SharedBudget(isLimited ? maxConnections : Long.MAX_VALUE);
-        this.audit = new Audit(runtime.clock());
+        this.audit = new Audit(loop.clock());
         // The runtime closes in reverse order, so this task runs when the security file is no longer watched.
-        runtime.onClose(() -> subscriptions.hold(Set.of(), runtime.now()));
+        lifecycle.onClose(() -> subscriptions.hold(Set.of(), loop.now()));
         this.entities = entities;
         if (entities instanceof AutoCloseable readers) {
-            runtime.own(readers);
+            lifecycle.own(readers);
         }
-        this.access = config.mqtt()
-                .security()
-                .map(settings -> runtime.own(AccessControl.open(
-                        settings,
-                        new DescriptorParser(config.mqtt().descriptors()),
-                        runtime.clock(),
-                        runtime.metrics()::securityReload)));
+        this.access = config.security()
+                .map(settings -> lifecycle.own(AccessControl.open(
+                        settings, new DescriptorParser(config.descriptors()), loop.clock(), metrics::securityReload)));
         entities.load(() -> access.map(AccessControl::usesCategories).orElse(false));
-        access.ifPresent(file -> runtime.afterStart(() -> {
+        access.ifPresent(file -> lifecycle.afterStart(() -> {
             Runnable follow = () -> {
                 Set<NeighborhoodDescriptor> neighborhoods = file.authorizedNeighborhoods();
-                runtime.loop().execute(() -> subscriptions.hold(neighborhoods, runtime.now()));
+                loop.execute(() -> subscriptions.hold(neighborhoods, loop.now()));
                 entities.follow(
                         neighborhoods.stream().map(NeighborhoodDescriptor::id).collect(Collectors.toSet()));
             };

@@ -3,7 +3,7 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.session.SessionState.Transition;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -46,7 +46,7 @@ final class Connects {
     }
 
     private final SessionCoordinator sessions;
-    private final SessionRegistry registry;
+    private final StoredSessions registry;
     private final Subscriptions subscriptions;
     private final InstantSource clock;
     private final long timeoutMillis;
@@ -60,7 +60,7 @@ final class Connects {
 
     Connects(
             SessionCoordinator sessions,
-            SessionRegistry registry,
+            StoredSessions registry,
             Subscriptions subscriptions,
             InstantSource clock,
             Duration publishTimeout,

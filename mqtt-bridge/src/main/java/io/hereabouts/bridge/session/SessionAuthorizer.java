@@ -1,8 +1,10 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionListener;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.security.AccessControl;
 import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Security;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ends the sessions that the security file no longer allows: offline sessions whose user has another ACL, and members
  * of groups that are now reserved for others. Sessions are checked when the file changes and when they are restored.
- * Also decides which neighborhoods a session {@linkplain SessionTable#mayInspect may inspect}, so it has to be the
+ * Also decides which neighborhoods a session {@linkplain ClientAttributes#mayInspect may inspect}, so it has to be the
  * first session listener. Confined to the edge loop.
  */
 public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
@@ -31,9 +33,11 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     /** An operator who undoes a mistake in the file within so many reload intervals loses no queued messages. */
     private static final int GRACE_RELOADS = 60;
 
-    private final EdgeRuntime runtime;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final Security security;
-    private final SessionTable table;
+    private final ClientAttributes table;
     private final SubscriptionTable subscriptions;
     private final Set<String> unchecked = new LinkedHashSet<>();
 
@@ -41,18 +45,25 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     private final Map<String, Long> outdatedSince = new HashMap<>();
 
     public SessionAuthorizer(
-            EdgeRuntime runtime, Security security, SessionTable table, SubscriptionTable subscriptions) {
-        this.runtime = runtime;
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Security security,
+            ClientAttributes table,
+            SubscriptionTable subscriptions) {
+        this.config = config;
+        this.loop = loop;
+        this.metrics = metrics;
         this.security = security;
         this.table = table;
         this.subscriptions = subscriptions;
     }
 
     /** Begins to follow the security file, if there is one; to be called before the runtime starts. */
-    public void follow(Sessions sessions) {
+    public void follow(SessionService sessions) {
         security.access().ifPresent(access -> {
-            access.onChange(() -> runtime.loop().execute(() -> unchecked.addAll(table.admittedClients())));
-            runtime.every(EdgeRuntime.TICK, () -> {
+            access.onChange(() -> loop.execute(() -> unchecked.addAll(table.admittedClients())));
+            loop.every(EdgeLoop.TICK, () -> {
                 for (String client : unchecked.stream().limit(CHECKS_PER_TICK).toList()) {
                     unchecked.remove(client);
                     check(client, access, sessions);
@@ -103,7 +114,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         }
     }
 
-    private void check(String client, AccessControl access, Sessions sessions) {
+    private void check(String client, AccessControl access, SessionService sessions) {
         StoredAdmission stored = table.admissionOf(client);
         if (stored == null) {
             return;
@@ -124,15 +135,13 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
             return;
         }
         if (sessions.revoke(client, reason)) {
-            runtime.metrics().session("revoked");
+            metrics.session("revoked");
             security.audit().denied("session", client, stored.getUser(), "", "revoked", reason);
         }
     }
 
     private boolean isInGracePeriod(String client) {
-        long reloadMillis =
-                runtime.config().mqtt().security().orElseThrow().reload().toMillis();
-        return runtime.now() - outdatedSince.computeIfAbsent(client, first -> runtime.now())
-                < GRACE_RELOADS * reloadMillis;
+        long reloadMillis = config.security().orElseThrow().reload().toMillis();
+        return loop.now() - outdatedSince.computeIfAbsent(client, first -> loop.now()) < GRACE_RELOADS * reloadMillis;
     }
 }

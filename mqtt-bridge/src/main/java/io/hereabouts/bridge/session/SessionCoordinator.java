@@ -4,18 +4,18 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientAttributes.Abort;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionListener;
-import io.hereabouts.bridge.runtime.SessionTable;
-import io.hereabouts.bridge.runtime.SessionTable.Abort;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -55,7 +55,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
     private final Peers peers;
     private final InstantSource clock;
     private final EdgeMetrics metrics;
-    private final SessionTable table;
+    private final ClientAttributes table;
     private final DeliveryDispatcher deliveries;
     private final Connects connects;
     private final Adoption adoption;
@@ -70,8 +70,8 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
             Executor loop,
             InstantSource clock,
             EdgeMetrics metrics,
-            EdgeConfig.Timing timing,
-            SessionTable table,
+            EdgeConfig config,
+            ClientAttributes table,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
             SharedSubscriptions shared,
@@ -90,8 +90,14 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         this.lifecycle = new SessionLifecycle(
                 peers, loop, clock, metrics, table, subscriptions, deliveries, listeners, wills, writer);
         this.handOver = new HandOver(peers, run, clock, metrics, claims, lifecycle, writer);
-        this.connects = new Connects(this, peers.registry(), subscriptions, clock, timing.publishTimeout(), kafkaDown);
-        this.adoption = new Adoption(peers, clock, timing.adoptAfter());
+        this.connects = new Connects(
+                this,
+                peers.registry(),
+                subscriptions,
+                clock,
+                config.edgeSettings().publishTimeout(),
+                kafkaDown);
+        this.adoption = new Adoption(peers, clock, config.tuning().adoptAfter());
         this.transfer = new SessionTransfer(peers.registry(), this, subscriptions.table(), deliveries);
     }
 
@@ -164,17 +170,17 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         OwnClaim own = claims.get(client);
         if (own != null && own.session != null) {
             return !own.session.isExpired(clock.millis())
-                    && SessionRegistry.areDifferentUsers(own.claim.getUser(), user);
+                    && StoredSessions.areDifferentUsers(own.claim.getUser(), user);
         }
         // a claim of this edge without a session is about to be deleted, or is decided when it is read
         return peers.registry()
                 .owner(client)
                 .filter(owner -> !owner.edge().equals(peers.self().value()))
-                .filter(owner -> SessionRegistry.areDifferentUsers(owner.claim().getUser(), user))
+                .filter(owner -> StoredSessions.areDifferentUsers(owner.claim().getUser(), user))
                 .isPresent();
     }
 
-    /** See {@link Sessions#connect}. */
+    /** See {@link SessionService#connect}. */
     void connect(ClientConnection connection) {
         String client = connection.request().client();
         // HiveMQ has already closed the client's previous connection, but may report that later.
@@ -193,7 +199,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         connection.refuse("stopping", ReasonCode.SERVER_UNAVAILABLE, "the edge is stopping, connect to another");
     }
 
-    /** See {@link Sessions#closed}. */
+    /** See {@link SessionService#closed}. */
     void closed(ClientConnection connection, boolean normal, long expirySeconds) {
         close(connection, normal, expirySeconds);
         advance(connection.request().client());
@@ -210,7 +216,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         }
     }
 
-    /** See {@link Sessions#disconnect}. */
+    /** See {@link SessionService#disconnect}. */
     boolean disconnect(String client, boolean endsSession, String reason) {
         OwnClaim own = claims.get(client);
         if (own == null || own.session == null || own.state() == SessionState.RELEASING) {
@@ -260,7 +266,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         return own.written.nextWrite();
     }
 
-    /** To be called every {@link EdgeRuntime#TICK}. */
+    /** To be called every {@link EdgeLoop#TICK}. */
     void tick() {
         table.abortedClients().forEach(this::advance);
         lifecycle.wills.tick(clock.millis());
@@ -269,7 +275,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         deliveries.catchUp();
     }
 
-    /** See {@link Sessions#interestsChanged}. */
+    /** See {@link SessionService#interestsChanged}. */
     void interestsChanged() {
         connects.interestsChanged();
         deliveries.catchUp();

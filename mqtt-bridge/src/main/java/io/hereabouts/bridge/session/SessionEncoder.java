@@ -4,15 +4,15 @@ import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
-import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
-import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredEvents;
@@ -31,18 +31,18 @@ import org.jspecify.annotations.Nullable;
 /** Encodes the changes of a session since its last write as records. Confined to the edge loop. */
 final class SessionEncoder {
 
-    private final SessionTable sessions;
+    private final ClientAttributes sessions;
     private final SubscriptionTable subscriptions;
     private final DeliveryDispatcher deliveries;
     private final Wills wills;
-    private final SessionRegistry registry;
+    private final StoredSessions registry;
 
     SessionEncoder(
-            SessionTable sessions,
+            ClientAttributes sessions,
             SubscriptionTable subscriptions,
             DeliveryDispatcher deliveries,
             Wills wills,
-            SessionRegistry registry) {
+            StoredSessions registry) {
         this.sessions = sessions;
         this.subscriptions = subscriptions;
         this.deliveries = deliveries;

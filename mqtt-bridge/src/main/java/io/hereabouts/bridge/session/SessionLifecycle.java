@@ -7,10 +7,10 @@ import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionListener;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.session.SessionState.Transition;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
@@ -53,13 +53,13 @@ final class SessionLifecycle {
 
     final Wills wills;
     final HeldInterests held;
-    final SessionDirectory directory = new SessionDirectory();
+    final ClientDirectory directory = new ClientDirectory();
 
     private final Peers peers;
     private final Executor loop;
     private final InstantSource clock;
     private final EdgeMetrics metrics;
-    private final SessionTable table;
+    private final ClientAttributes table;
     private final Subscriptions subscriptions;
     private final DeliveryDispatcher deliveries;
     private final List<SessionListener> listeners;
@@ -70,7 +70,7 @@ final class SessionLifecycle {
             Executor loop,
             InstantSource clock,
             EdgeMetrics metrics,
-            SessionTable table,
+            ClientAttributes table,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
             List<SessionListener> listeners,
@@ -149,7 +149,7 @@ final class SessionLifecycle {
                 String reason = "a stored subscription is invalid: " + e.getMessage();
                 table.abort(
                         stored.client(),
-                        new SessionTable.Abort("invalid_session", ReasonCode.UNSPECIFIED_ERROR, reason));
+                        new ClientAttributes.Abort("invalid_session", ReasonCode.UNSPECIFIED_ERROR, reason));
                 return;
             }
             subscriptions.restore(subscription, now);

@@ -1,11 +1,13 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.DaemonThreads;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,9 @@ public final class SessionTopic implements SessionStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionTopic.class);
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
     private final TopicReader reader;
     private final Peers peers;
 
@@ -38,12 +42,15 @@ public final class SessionTopic implements SessionStore {
      *
      * @throws KafkaException if Kafka is unavailable
      */
-    public SessionTopic(EdgeRuntime runtime) {
-        SessionRegistry registry = new SessionRegistry();
-        this.runtime = runtime;
-        this.reader =
-                runtime.reader("sessions").assign(runtime.config().topics().sessions());
-        this.peers = new Peers(runtime.config().edge(), registry);
+    public SessionTopic(EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop) {
+        StoredSessions registry = new StoredSessions();
+        this.lifecycle = lifecycle;
+        this.config = config;
+        this.loop = loop;
+        this.reader = lifecycle
+                .own(TopicReader.open(config.kafka().consumer(config.clientId("sessions"))))
+                .assign(config.topics().sessions());
+        this.peers = new Peers(config.edge(), registry);
         reader.readToEnd(registry::apply);
     }
 
@@ -54,24 +61,24 @@ public final class SessionTopic implements SessionStore {
 
     @Override
     public void follow(Consumer<ConsumerRecord<byte[], byte[]>> each) {
-        runtime.follow(new TopicFollower(reader, () -> {
+        lifecycle.follow(new TopicFollower(reader, () -> {
             List<ConsumerRecord<byte[], byte[]>> records = reader.poll();
             if (!records.isEmpty()) {
                 // Each record is a separate task. Waiting for the batch provides backpressure.
-                records.forEach(record -> runtime.loop().execute(() -> each.accept(record)));
-                runtime.loop().submit(() -> true).join();
+                records.forEach(record -> loop.execute(() -> each.accept(record)));
+                loop.submit(() -> true).join();
             }
         }));
     }
 
     @Override
     public SessionLog openWriter() {
-        Map<String, Object> settings = runtime.config().kafka().producer(runtime.clientId("commits"));
+        Map<String, Object> settings = config.kafka().producer(config.clientId("commits"));
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, Integer.MAX_VALUE);
         KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings);
-        ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named(runtime.clientId("commits")));
-        runtime.own(() -> {
+        ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named(config.clientId("commits")));
+        lifecycle.own(() -> {
             thread.shutdownNow();
             producer.close(Duration.ZERO);
         });
@@ -79,7 +86,7 @@ public final class SessionTopic implements SessionStore {
             try {
                 for (SessionLog.Entry entry : entries) {
                     var record = new ProducerRecord<>(
-                            runtime.config().topics().sessions(), 0, entry.key().bytes(), entry.value());
+                            config.topics().sessions(), 0, entry.key().bytes(), entry.value());
                     var unused = producer.send(record, (metadata, failure) -> failed(failure, producer, thread));
                 }
             } catch (KafkaException | IllegalStateException e) {
@@ -90,11 +97,11 @@ public final class SessionTopic implements SessionStore {
 
     /** Stops the edge after a failed write. Otherwise a later checkpoint would confirm an incomplete commit. */
     private void failed(@Nullable Exception failure, KafkaProducer<?, ?> producer, ExecutorService thread) {
-        if (failure != null && !thread.isShutdown() && !runtime.isFenced()) {
-            String reason = "Kafka has refused a record of topic "
-                    + runtime.config().topics().sessions() + ": " + failure;
+        if (failure != null && !thread.isShutdown() && !lifecycle.isFenced()) {
+            String reason =
+                    "Kafka has refused a record of topic " + config.topics().sessions() + ": " + failure;
             LOG.error("{}; stopping this edge", reason);
-            runtime.fence(reason);
+            lifecycle.fence(reason);
             producer.close(Duration.ZERO);
         }
     }

@@ -6,7 +6,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredQueue;
@@ -47,13 +47,13 @@ public final class SessionTransfer {
     }
 
     final List<Listener> listeners = new ArrayList<>();
-    private final SessionRegistry registry;
+    private final StoredSessions registry;
     private final SessionCoordinator sessions;
     private final SubscriptionTable table;
     private final DeliveryDispatcher deliveries;
 
     SessionTransfer(
-            SessionRegistry registry,
+            StoredSessions registry,
             SessionCoordinator sessions,
             SubscriptionTable table,
             DeliveryDispatcher deliveries) {

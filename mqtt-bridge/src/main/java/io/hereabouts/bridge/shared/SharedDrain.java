@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.shared;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
 import java.time.Duration;
 
@@ -13,15 +14,17 @@ final class SharedDrain {
     private static final Duration QUIET = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeLoop loop;
     private final SubscriptionStore store;
     private final Rerouter rerouter;
 
     /** Owned by the edge loop. */
     private long busyAt = -1;
 
-    SharedDrain(EdgeRuntime runtime, SubscriptionStore store, Rerouter rerouter) {
-        this.runtime = runtime;
+    SharedDrain(EdgeLifecycle lifecycle, EdgeLoop loop, SubscriptionStore store, Rerouter rerouter) {
+        this.lifecycle = lifecycle;
+        this.loop = loop;
         this.store = store;
         this.rerouter = rerouter;
     }
@@ -29,14 +32,14 @@ final class SharedDrain {
     /** Blocks until the drain has ended. Must not be called on the edge loop. */
     void await() {
         // A fenced edge has nothing to drain, because its successor reads the deliveries.
-        if (!runtime.isFenced()
-                && runtime.loop().submit(store.subscriptions()::hasGroups).join()) {
-            var unused = runtime.await(this::isQuiet, TIMEOUT);
+        if (!lifecycle.isFenced()
+                && loop.submit(store.subscriptions()::hasGroups).join()) {
+            var unused = loop.await(this::isQuiet, TIMEOUT);
         }
     }
 
     private boolean isQuiet() {
-        long now = runtime.now();
+        long now = loop.now();
         busyAt = busyAt < 0 || !store.isFlushed() ? now : Math.max(busyAt, rerouter.busyAt(now));
         return now - busyAt >= QUIET.toMillis();
     }

@@ -8,8 +8,9 @@ import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.publish.PublicationWriter;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -57,37 +58,44 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
 
     /** Starts the timers of an edge's shared subscriptions, and their drain. */
     public static SharedSubscriptions start(
-            EdgeRuntime runtime,
+            EdgeLifecycle lifecycle,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
             Peers peers,
             FanOut fanOut,
             SubscriptionStore store,
             PublicationWriter publications,
             DeliveryLog logs) {
-        Rerouter rerouter = new Rerouter(new RerouteWriter(publications::reroute, runtime.loop()), runtime.metrics());
-        GroupFailovers failovers = new GroupFailovers(peers, store.subscriptions(), logs, rerouter, runtime.clock());
+        Rerouter rerouter = new Rerouter(new RerouteWriter(publications::reroute, loop), metrics);
+        GroupFailovers failovers = new GroupFailovers(peers, store.subscriptions(), logs, rerouter, loop.clock());
         boolean restarted = peers.checkpoint(peers.self().value()).isPresent();
-        runtime.every(EdgeRuntime.TICK, () -> rerouter.tick(runtime.now()));
-        runtime.every(EdgeRuntime.TICK, failovers::tick);
-        runtime.beforeClose(new SharedDrain(runtime, store, rerouter)::await);
+        loop.every(EdgeLoop.TICK, () -> rerouter.tick(loop.now()));
+        loop.every(EdgeLoop.TICK, failovers::tick);
+        lifecycle.beforeClose(new SharedDrain(lifecycle, loop, store, rerouter)::await);
         return new SharedSubscriptions(
                 store.subscriptions(),
                 fanOut,
-                runtime.metrics(),
+                metrics,
                 rerouter,
                 failovers,
-                restarted ? runtime.now() + RECONNECT_MILLIS : 0);
+                restarted ? loop.now() + RECONNECT_MILLIS : 0);
     }
 
     /**
      * Creates the shared subscriptions of a field edge. It cannot reroute, so it drops what no local member can take.
      */
     public static SharedSubscriptions local(
-            EdgeRuntime runtime, Peers peers, FanOut fanOut, Subscriptions subscriptions, DeliveryLog logs) {
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Peers peers,
+            FanOut fanOut,
+            Subscriptions subscriptions,
+            DeliveryLog logs) {
         RerouteWriter.Sink nowhere =
                 (qos, key, publication, header) -> CompletableFuture.failedFuture(new UnsupportedOperationException());
-        Rerouter rerouter = new Rerouter(new RerouteWriter(nowhere, runtime.loop()), runtime.metrics());
-        GroupFailovers none = new GroupFailovers(peers, subscriptions, logs, rerouter, runtime.clock());
-        return new SharedSubscriptions(subscriptions, fanOut, runtime.metrics(), rerouter, none, Long.MAX_VALUE);
+        Rerouter rerouter = new Rerouter(new RerouteWriter(nowhere, loop), metrics);
+        GroupFailovers none = new GroupFailovers(peers, subscriptions, logs, rerouter, loop.clock());
+        return new SharedSubscriptions(subscriptions, fanOut, metrics, rerouter, none, Long.MAX_VALUE);
     }
 
     /**

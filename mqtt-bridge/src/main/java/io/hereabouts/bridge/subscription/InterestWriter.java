@@ -1,8 +1,9 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.CompactedTopicWriter;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeProducer;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.kafka.Keys;
@@ -16,11 +17,11 @@ final class InterestWriter implements Subscriptions.Requests {
     private final CompactedTopicWriter writer;
     private final int partitions;
 
-    InterestWriter(EdgeRuntime runtime, EdgeProducer producer) {
-        String topic = runtime.config().topics().interests();
-        this.writer = new CompactedTopicWriter(producer, topic, runtime.loop());
+    InterestWriter(EdgeConfig config, EdgeLoop loop, EdgeProducer producer) {
+        String topic = config.topics().interests();
+        this.writer = new CompactedTopicWriter(producer, topic, loop);
         this.partitions = producer.partitionsOf(topic);
-        runtime.every(runtime.config().timing().retry(), writer::retry);
+        loop.every(config.tuning().retry(), writer::retry);
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.location.LastLocation;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -41,7 +43,9 @@ public final class SubscriptionService {
         CompletableFuture<Void> store(String client);
     }
 
-    private final EdgeRuntime runtime;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final Subscriptions subscriptions;
     private final Storage sessions;
     private final List<SubscriptionListener> listeners;
@@ -52,32 +56,38 @@ public final class SubscriptionService {
     private final Set<String> moved = new HashSet<>();
 
     public SubscriptionService(
-            EdgeRuntime runtime,
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
             Subscriptions subscriptions,
             Storage sessions,
             RetainedSource retained,
             List<SubscriptionListener> listeners) {
         this.retained = retained;
         this.sessions = sessions;
-        this.runtime = runtime;
+        this.config = config;
+        this.loop = loop;
+        this.metrics = metrics;
         this.subscriptions = subscriptions;
         this.listeners = List.copyOf(listeners);
         // A change of region gets half of the publish timeout, so that it fails before the PUBACK of the move does.
         this.regions = new RegionChanges(
                 subscriptions,
                 sessions,
-                runtime.loop(),
-                runtime.clock(),
-                runtime.config().timing().publishTimeout().dividedBy(2));
-        runtime.every(
-                EdgeRuntime.TICK,
-                () -> subscriptions.table().locations().expire(runtime.now()).forEach(subscriptions.table()::moved));
-        runtime.every(Peers.ROUND, this::storeLocations);
-        runtime.beforeClose(() -> runtime.loop().execute(this::storeLocations));
-        runtime.every(EdgeRuntime.SWEEP, regions::retry);
-        runtime.every(EdgeRuntime.SWEEP, () -> subscriptions.table().retainAreas(subscriptions::wantsArea));
-        runtime.sampledGauge("hereabouts.edge.located", subscriptions.table().locations()::size);
-        runtime.sampledGauge("hereabouts.edge.subscription.bytes", subscriptions.table()::bytes);
+                loop,
+                loop.clock(),
+                config.edgeSettings().publishTimeout().dividedBy(2));
+        loop.every(
+                EdgeLoop.TICK,
+                () -> subscriptions.table().locations().expire(loop.now()).forEach(subscriptions.table()::moved));
+        loop.every(Peers.ROUND, this::storeLocations);
+        lifecycle.beforeClose(() -> loop.execute(this::storeLocations));
+        loop.every(EdgeLoop.SWEEP, regions::retry);
+        loop.every(EdgeLoop.SWEEP, () -> subscriptions.table().retainAreas(subscriptions::wantsArea));
+        metrics.sampledGauge(
+                loop, "hereabouts.edge.located", subscriptions.table().locations()::size);
+        metrics.sampledGauge(loop, "hereabouts.edge.subscription.bytes", subscriptions.table()::bytes);
     }
 
     /** The active subscriptions. The table may be used only on the edge loop. */
@@ -95,10 +105,11 @@ public final class SubscriptionService {
      */
     public CompletableFuture<Void> move(
             String client, long connection, @Nullable LastLocation location, boolean durable) {
+        loop.assertInLoop();
         if (!sessions.isCurrent(client, connection)) {
             return CompletableFuture.failedFuture(new CancellationException("the client is gone"));
         }
-        subscriptions.table().locations().put(client, location, runtime.now());
+        subscriptions.table().locations().put(client, location, loop.now());
         moved.add(client);
         CompletableFuture<Void> active = regions.follow(subscriptions.table().moved(client));
         return durable && sessions.isPersistent(client)
@@ -122,6 +133,7 @@ public final class SubscriptionService {
      * @param area null if the entity was deleted or is not an area
      */
     public void resolved(NeighborhoodId neighborhood, @Nullable Area area) {
+        loop.assertInLoop();
         if (subscriptions.wantsArea(neighborhood)) {
             var unused = regions.follow(subscriptions.table().changed(neighborhood, area));
         }
@@ -135,7 +147,7 @@ public final class SubscriptionService {
      *     called if the connection has ended before the SUBSCRIBE began.
      */
     public void subscribe(String client, long connection, List<Subscription> wanted, Consumer<List<Verdict>> suback) {
-        runtime.loop().execute(() -> {
+        loop.execute(() -> {
             if (sessions.isCurrent(client, connection)) {
                 Set<Subscription.Key> dollarFilters = new HashSet<>();
                 table().unroutedOf(client).forEach(served -> dollarFilters.add(served.key()));
@@ -154,7 +166,7 @@ public final class SubscriptionService {
             return begin(wanted);
         }
         dollarFilters.remove(wanted.key());
-        runtime.metrics().refused("subscribe", "many_status_filters");
+        metrics.refused("subscribe", "many_status_filters");
         String reason = wanted.topicFilter().value() + ": a client has at most " + MAX_DOLLAR_FILTERS
                 + " topic filters for topics that begin with '$'";
         return new Attempt(null, CompletableFuture.completedFuture(new Verdict(ReasonCode.QUOTA_EXCEEDED, reason)));
@@ -170,12 +182,12 @@ public final class SubscriptionService {
 
             @Override
             public void refused(ReasonCode code, String reason) {
-                runtime.metrics().refused("subscribe", code == ReasonCode.QUOTA_EXCEEDED ? "not_active" : "resolver");
+                metrics.refused("subscribe", code == ReasonCode.QUOTA_EXCEEDED ? "not_active" : "resolver");
                 verdict.complete(new Verdict(code, reason));
             }
         };
-        long timeout = runtime.config().timing().subscribeTimeout().toMillis();
-        return new Attempt(subscriptions.begin(wanted, runtime.now(), timeout, outcome), verdict);
+        long timeout = config.edgeSettings().subscribeTimeout().toMillis();
+        return new Attempt(subscriptions.begin(wanted, loop.now(), timeout, outcome), verdict);
     }
 
     /** The task runs separately on the edge loop, because an outcome must not call back into {@link Subscriptions}. */
@@ -191,7 +203,7 @@ public final class SubscriptionService {
                                     .toList();
                             EdgeLoop.watch(retained.lookUp(granted).thenAccept(task));
                         },
-                        runtime.loop()));
+                        loop));
     }
 
     /** Serves the subscriptions that were granted, stores the session, and then reports the verdicts. */
@@ -207,7 +219,7 @@ public final class SubscriptionService {
         // A field edge serves its own subscriber after this SUBACK, so it needs the retained messages before that.
         if (UplinkProtocol.isFieldEdge(client)) {
             beforeSuback.add(
-                    matches.send().completeOnTimeout(null, 1, TimeUnit.SECONDS).thenRunAsync(() -> {}, runtime.loop()));
+                    matches.send().completeOnTimeout(null, 1, TimeUnit.SECONDS).thenRunAsync(() -> {}, loop));
         }
         // A change of region that fails is retried later, so it does not fail the SUBSCRIBE.
         EdgeLoop.watch(CompletableFuture.allOf(beforeSuback.toArray(CompletableFuture<?>[]::new))
@@ -254,6 +266,7 @@ public final class SubscriptionService {
      * removed first.
      */
     public CompletableFuture<Verdict> replace(Subscription served, Constraint wanted) {
+        loop.assertInLoop();
         Attempt attempt = begin(served.with(wanted));
         CompletableFuture<Verdict> done = new CompletableFuture<>();
         whenDecided(List.of(attempt), matches -> {
@@ -267,8 +280,9 @@ public final class SubscriptionService {
 
     /** Makes a subscription match nothing, with immediate effect. Must be called on the edge loop. */
     public void suspend(Subscription served) {
+        loop.assertInLoop();
         subscriptions.restore(
-                served.with(new Constraint.Suspended(((Constraint.Named) served.constraint()).id())), runtime.now());
+                served.with(new Constraint.Suspended(((Constraint.Named) served.constraint()).id())), loop.now());
         var unused = sessions.store(served.client());
     }
 
@@ -281,8 +295,7 @@ public final class SubscriptionService {
     public CompletableFuture<List<Subscription>> unsubscribe(
             String client, long connection, List<String> topicFilters, List<String> names) {
         Set<String> filters = Set.copyOf(topicFilters);
-        return runtime.loop()
-                .submit(() -> subscriptions.remove(subscriptions.table().ofClient(client).stream()
+        return loop.submit(() -> subscriptions.remove(subscriptions.table().ofClient(client).stream()
                         .filter(s -> sessions.isCurrent(client, connection))
                         .filter(s -> filters.contains(s.subscribed().text()))
                         .filter(s -> names.isEmpty()
@@ -290,7 +303,7 @@ public final class SubscriptionService {
                                 || names.contains(s.name().orElse("")))
                         .map(Subscription::key)
                         .toList()))
-                .thenCompose(removed ->
-                        runtime.loop().compose(() -> sessions.store(client).thenApply(stored -> removed)));
+                .thenCompose(
+                        removed -> loop.compose(() -> sessions.store(client).thenApply(stored -> removed)));
     }
 }

@@ -1,9 +1,11 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeProducers;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.runtime.kafka.StoredInterest;
 import io.hereabouts.schemas.kafka.Generation;
@@ -24,31 +26,42 @@ public final class SubscriptionStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeConfig config;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final InterestWriter writer;
     private final Subscriptions subscriptions;
 
     /** @throws org.apache.kafka.common.KafkaException if Kafka is unavailable */
     public SubscriptionStore(
-            EdgeRuntime runtime, EdgeProducers producers, Generations generations, SessionTable sessions) {
-        EdgeConfig config = runtime.config();
-        this.runtime = runtime;
-        this.writer = new InterestWriter(runtime, producers.control());
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            EdgeProducers producers,
+            Generations generations,
+            ClientAttributes sessions) {
+        this.lifecycle = lifecycle;
+        this.config = config;
+        this.loop = loop;
+        this.metrics = metrics;
+        this.writer = new InterestWriter(config, loop, producers.control());
         this.subscriptions = new Subscriptions(
                 config.edge(),
                 writer,
                 sessions,
                 generations.all().stream().map(Generation::number).toList(),
-                config.timing().retry().toMillis(),
+                config.tuning().retry().toMillis(),
                 new SecureRandom().nextLong() >>> 2);
-        WithdrawnInterestReader withdrawn = WithdrawnInterestReader.follow(runtime);
+        WithdrawnInterestReader withdrawn = WithdrawnInterestReader.follow(lifecycle, config);
 
-        runtime.every(EdgeRuntime.TICK, () -> subscriptions.tick(runtime.now()));
-        runtime.every(config.timing().reconcile(), () -> renew(withdrawn.stillWithdrawn()));
-        runtime.sampledGauge("hereabouts.edge.subscriptions", subscriptions.table()::size);
-        runtime.sampledGauge("hereabouts.edge.interests", subscriptions::interestCount);
-        runtime.sampledGauge("hereabouts.edge.interests.waiting", subscriptions::waitingInterests);
-        runtime.flushedWhen(this::isFlushed);
+        loop.every(EdgeLoop.TICK, () -> subscriptions.tick(loop.now()));
+        loop.every(config.tuning().reconcile(), () -> renew(withdrawn.stillWithdrawn()));
+        metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", subscriptions.table()::size);
+        metrics.sampledGauge(loop, "hereabouts.edge.interests", subscriptions::interestCount);
+        metrics.sampledGauge(loop, "hereabouts.edge.interests.waiting", subscriptions::waitingInterests);
+        lifecycle.flushedWhen(this::isFlushed);
     }
 
     public Subscriptions subscriptions() {
@@ -66,9 +79,8 @@ public final class SubscriptionStore {
      * run on the edge loop.
      */
     public void withdrawStale() {
-        EdgeConfig config = runtime.config();
         List<StoredInterest> found = StoredInterest.find(config.kafka(), config.topics(), config.edge());
-        runtime.loop().execute(() -> found.forEach(this::withdrawUnlessHeld));
+        loop.execute(() -> found.forEach(this::withdrawUnlessHeld));
     }
 
     private void withdrawUnlessHeld(StoredInterest stored) {
@@ -88,8 +100,8 @@ public final class SubscriptionStore {
 
     private void renew(Set<Interest> withdrawn) {
         for (Interest interest : withdrawn) {
-            if (!runtime.isFenced() && subscriptions.renew(interest, runtime.now())) {
-                runtime.metrics().reconciled("withdrawn");
+            if (!lifecycle.isFenced() && subscriptions.renew(interest, loop.now())) {
+                metrics.reconciled("withdrawn");
                 LOG.warn("Another process withdrew interest {}; requesting it again", interest);
             }
         }

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.subscription.Interests.Position;
 import io.hereabouts.bridge.subscription.PendingSubscription.State;
 import io.hereabouts.model.geofence.Geofence;
@@ -53,7 +53,7 @@ public final class Subscriptions {
             + " MiB, or than the user's share of that";
 
     private final EdgeId edge;
-    private final SessionTable sessions;
+    private final ClientAttributes sessions;
 
     /** Visible to tests. */
     final AppliedPositions applied = new AppliedPositions();
@@ -76,7 +76,7 @@ public final class Subscriptions {
     public Subscriptions(
             EdgeId edge,
             Requests requests,
-            SessionTable sessions,
+            ClientAttributes sessions,
             List<Integer> generations,
             long retryMillis,
             long firstRequestId) {
@@ -219,7 +219,7 @@ public final class Subscriptions {
                 : "the neighborhood or ENTITY geofence was not resolved; details need the permission read-world";
     }
 
-    /** See {@link SessionTable#mayInspect}. */
+    /** See {@link ClientAttributes#mayInspect}. */
     public boolean mayInspect(String client, NeighborhoodId neighborhood) {
         return sessions.mayInspect(client, neighborhood);
     }

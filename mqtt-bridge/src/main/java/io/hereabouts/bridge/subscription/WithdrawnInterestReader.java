@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.runtime.kafka.TopicFollower;
@@ -31,13 +32,13 @@ final class WithdrawnInterestReader {
     }
 
     /** Starts reading at the end of the topic. */
-    static WithdrawnInterestReader follow(EdgeRuntime runtime) {
-        WithdrawnInterestReader withdrawn =
-                new WithdrawnInterestReader(runtime.config().edge());
-        TopicReader reader = runtime.reader("interests")
-                .assign(runtime.config().topics().interests())
+    static WithdrawnInterestReader follow(EdgeLifecycle lifecycle, EdgeConfig config) {
+        WithdrawnInterestReader withdrawn = new WithdrawnInterestReader(config.edge());
+        TopicReader reader = lifecycle
+                .own(TopicReader.open(config.kafka().consumer(config.clientId("interests"))))
+                .assign(config.topics().interests())
                 .seekToEnd();
-        runtime.follow(TopicFollower.of(reader, withdrawn::read));
+        lifecycle.follow(TopicFollower.of(reader, withdrawn::read));
         return withdrawn;
     }
 

@@ -1,9 +1,11 @@
 package io.hereabouts.bridge.will;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
@@ -21,28 +23,39 @@ public final class WillWriter implements Wills.Publisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(WillWriter.class);
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeLoop loop;
+    private final EdgeMetrics metrics;
     private final Publishing publishing;
     private final Predicate<ClientWill> authorized;
     private final List<Runnable> retries = new ArrayList<>();
 
     /** @param authorized whether a will that is due may still be published */
-    public WillWriter(EdgeRuntime runtime, Publishing publishing, Predicate<ClientWill> authorized) {
+    public WillWriter(
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Publishing publishing,
+            Predicate<ClientWill> authorized) {
         this.authorized = authorized;
-        this.runtime = runtime;
+        this.lifecycle = lifecycle;
+        this.loop = loop;
+        this.metrics = metrics;
         this.publishing = publishing;
-        runtime.every(runtime.config().timing().retry(), this::retry);
+        loop.every(config.tuning().retry(), this::retry);
     }
 
     @Override
     public CompletableFuture<Void> publish(ClientWill will) {
+        loop.assertInLoop();
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (!authorized.test(will)) {
-            runtime.metrics().will("revoked");
-            runtime.loop().execute(() -> done.complete(null));
+            metrics.will("revoked");
+            loop.execute(() -> done.complete(null));
         } else if (!isDeliverable(will)) {
-            runtime.metrics().will("dropped");
-            runtime.loop().execute(() -> done.complete(null));
+            metrics.will("dropped");
+            loop.execute(() -> done.complete(null));
         } else {
             write(will, done);
         }
@@ -65,7 +78,7 @@ public final class WillWriter implements Wills.Publisher {
      * that write fails, the will goes to the producer for QoS 2, which never times out.
      */
     private void write(ClientWill will, CompletableFuture<Void> done) {
-        if (runtime.isFenced()) {
+        if (lifecycle.isFenced()) {
             // The process that has taken this edge's id publishes the will.
             return;
         }
@@ -73,7 +86,7 @@ public final class WillWriter implements Wills.Publisher {
                 will.user(),
                 will.key(),
                 Publication.newBuilder(will.publication())
-                        .setEventTime(runtime.now())
+                        .setEventTime(loop.now())
                         .build());
         int qos = publication.getQos();
         CompletableFuture<Void> stored = publishing.write(will.user(), qos, will.key(), publication);
@@ -93,11 +106,11 @@ public final class WillWriter implements Wills.Publisher {
                                 failure.toString());
                     }
                     publishing.count(qos, failure == null);
-                    runtime.metrics().will(failure == null ? "published" : "dropped");
+                    metrics.will(failure == null ? "published" : "dropped");
                     done.complete(null);
                     return null;
                 },
-                runtime.loop()));
+                loop));
     }
 
     /** Whether Kafka has rejected the record permanently, in contrast to a full buffer or a closed producer. */

@@ -50,19 +50,19 @@ class ListenersTest {
 
     @Test
     void shouldListenByTcpAlone() throws Exception {
-        assertThat(config(Map.of()).mqtt().listeners()).isEqualTo(Listeners.tcp("127.0.0.1", 1883));
-        assertThat(config(Map.of()).mqtt().security()).isEmpty();
+        assertThat(config(Map.of()).listeners()).isEqualTo(Listeners.tcp("127.0.0.1", 1883));
+        assertThat(config(Map.of()).security()).isEmpty();
     }
 
     @Test
     void shouldListenAsTheSettingsSay() throws Exception {
         EdgeConfig config = config(good());
-        assertThat(config.mqtt().listeners().ports())
+        assertThat(config.listeners().ports())
                 .isEqualTo(Map.of(
                         MqttListener.TLS, 8883,
                         MqttListener.WEBSOCKET, 8000,
                         MqttListener.SECURE_WEBSOCKET, 8443));
-        assertThat(config.mqtt().listeners().tls()).hasValueSatisfying(tls -> {
+        assertThat(config.listeners().tls()).hasValueSatisfying(tls -> {
             assertThat(tls.keystore().password()).isEqualTo("hidden");
             assertThat(tls.keyPassword()).isEqualTo("hidden");
             assertThat(tls.client()).isEqualTo(ClientCertificate.REQUIRED);
@@ -108,7 +108,6 @@ class ListenersTest {
         assertThatThrownBy(() -> config(Map.of("security.file", "/nowhere/security.yaml", "security.reload", "0s")))
                 .hasMessageContainingAll("security.file is '/nowhere/security.yaml'", "security.reload");
         Path file = Files.writeString(directory.resolve("security.yaml"), "roles: {}");
-        assertThat(config(Map.of("security.file", file.toString())).mqtt().security())
-                .isPresent();
+        assertThat(config(Map.of("security.file", file.toString())).security()).isPresent();
     }
 }

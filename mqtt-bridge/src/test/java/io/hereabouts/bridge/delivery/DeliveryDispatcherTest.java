@@ -2,7 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -32,7 +32,7 @@ class DeliveryDispatcherTest {
     private static final long START = 2;
 
     private final OutboxFixture edge = new OutboxFixture(config -> config);
-    private final SessionTable sessions = edge.sessions;
+    private final ClientAttributes sessions = edge.sessions;
     private final Subscriptions subscriptions = edge.subscriptions;
     private final List<Boolean> live = new ArrayList<>();
     private final DeliveryDispatcher dispatcher = new DeliveryDispatcher(

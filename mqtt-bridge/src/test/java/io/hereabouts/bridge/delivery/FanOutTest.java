@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
@@ -38,7 +39,7 @@ class FanOutTest {
     private static final NeighborhoodId A = NeighborhoodId.of("a".repeat(32));
     private static final NeighborhoodId B = NeighborhoodId.of("b".repeat(32));
 
-    private static final EdgeMetrics METRICS = new EdgeMetrics(new SimpleMeterRegistry());
+    private static final EdgeMetrics METRICS = new EdgeMetrics(EdgeId.of("e"), new SimpleMeterRegistry());
 
     private final SubscriptionTable table = new SubscriptionTable(new ClientLocations(Optional.empty()));
 
@@ -251,7 +252,7 @@ class FanOutTest {
 
     private static List<Recipient> expand(
             SubscriptionTable table, List<Long> handles, Message message, Predicate<String> connected) {
-        SessionTable sessions = new SessionTable(table.locations());
+        ClientAttributes sessions = new ClientAttributes(table.locations());
         Stream.of("m1", "m2", "m3", "m4", "c", "d").filter(connected).forEach(client -> sessions.connect(client, 1));
         return new FanOut(table, sessions, METRICS, new CpuQuotas()).expand(handles, message);
     }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.location.LastLocation;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -17,6 +17,7 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.geofence.StageArea;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.neighborhood.Quantifier;
@@ -52,9 +53,12 @@ class GeofenceFanOutTest {
     private final SubscriptionTable table = new SubscriptionTable(locations);
     private long nanos;
     private long nanosPerTest;
-    private final SessionTable sessions = new SessionTable(locations);
-    private final FanOut fanOut =
-            new FanOut(table, sessions, new EdgeMetrics(meters), new CpuQuotas(() -> nanos += nanosPerTest, () -> 0));
+    private final ClientAttributes sessions = new ClientAttributes(locations);
+    private final FanOut fanOut = new FanOut(
+            table,
+            sessions,
+            new EdgeMetrics(EdgeId.of("e"), meters),
+            new CpuQuotas(() -> nanos += nanosPerTest, () -> 0));
 
     /** On both sides of the antimeridian. */
     private Location somewhere() {
@@ -185,7 +189,10 @@ class GeofenceFanOutTest {
                 List.of(GeometryCodec.readWkt(HostileGeometries.parallels(1_200))));
         Message atThePole = new Message("e", ScriptedLog.publication("1", 1, 0), 0, new Location(0, 90), null);
         ExactTests tests = new ExactTests(
-                table, sessions, new EdgeMetrics(meters), new CpuQuotas(() -> nanos += nanosPerTest, () -> 0));
+                table,
+                sessions,
+                new EdgeMetrics(EdgeId.of("e"), meters),
+                new CpuQuotas(() -> nanos += nanosPerTest, () -> 0));
 
         tests.detect("costly", atThePole, () -> stage.covers(new Location(0, 90)));
 

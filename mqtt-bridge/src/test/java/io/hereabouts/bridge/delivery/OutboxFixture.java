@@ -2,9 +2,9 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.RequestLog;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -34,7 +34,7 @@ public final class OutboxFixture {
     long now;
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    final SessionTable sessions = new SessionTable(new ClientLocations(Optional.empty()));
+    final ClientAttributes sessions = new ClientAttributes(new ClientLocations(Optional.empty()));
     final Subscriptions subscriptions = new Subscriptions(EDGE, new RequestLog(), sessions, List.of(1), 1_000, 0);
     private final Outboxes outboxes;
 
@@ -43,7 +43,7 @@ public final class OutboxFixture {
         EdgeConfig config = limits.apply(
                         EdgeConfig.builder(EDGE, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1)))
                 .build();
-        EdgeMetrics metrics = new EdgeMetrics(meters);
+        EdgeMetrics metrics = new EdgeMetrics(EdgeId.of("e"), meters);
         FanOut fanOut = new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas());
         outboxes = new Outboxes(
                 config, metrics, () -> Instant.ofEpochMilli(now), log, fanOut, (left, message, here, at) -> {

@@ -44,10 +44,10 @@ class OutboxSimulationTest {
         Run(long seed) {
             this.seed = "seed " + seed;
             random = new SplittableRandom(seed);
-            edge = new OutboxFixture(config -> config.queueMessages(random.nextInt(1, 60))
-                    .queueBytes(100_000)
-                    .bufferBytes(random.nextInt(1_000_000))
-                    .discardOldest(random.nextBoolean()));
+            edge = new OutboxFixture(config -> config.set("edge.queue-messages", random.nextInt(1, 60))
+                    .set("edge.queue-bytes", 100_000)
+                    .set("edge.buffer-bytes", random.nextInt(1_000_000))
+                    .set("edge.queue-strategy", random.nextBoolean() ? "discard-oldest" : "discard-new"));
             outbox = edge.open("c");
         }
 

@@ -174,7 +174,8 @@ class OutboxTest {
     @ParameterizedTest
     @CsvSource({"false, a, b", "true, c, d"})
     void shouldDropByTheQueueStrategy(boolean discardOldest, String first, String second) {
-        configure(config -> config.queueMessages(2).discardOldest(discardOldest));
+        configure(config -> config.set("edge.queue-messages", 2)
+                .set("edge.queue-strategy", discardOldest ? "discard-oldest" : "discard-new"));
         offer(1, "a", "b", "c", "d");
         offer(0, "not queued");
 
@@ -188,7 +189,7 @@ class OutboxTest {
 
     @Test
     void shouldDropAnExpiredCopyRatherThanANewOne() {
-        configure(config -> config.queueMessages(1));
+        configure(config -> config.set("edge.queue-messages", 1));
         edge.offer(recipient("c", 1), expiring("old"));
         edge.now = 1_000;
         offer(1, "new");
@@ -203,7 +204,8 @@ class OutboxTest {
     @ParameterizedTest
     @CsvSource({"false, b", "true, d"})
     void shouldQueueQos0UpToItsLimitWhileTheSocketTakesNothing(boolean discardOldest, String kept) {
-        configure(config -> config.queueBytes(LARGE * 3L / 2).discardOldest(discardOldest));
+        configure(config -> config.set("edge.queue-bytes", LARGE * 3L / 2)
+                .set("edge.queue-strategy", discardOldest ? "discard-oldest" : "discard-new"));
         connect(1);
         Stream.of("a", "b", "c", "d").forEach(id -> edge.offer(recipient("c", 0), publication(id, 0, LARGE)));
         assertThat(link.take()).containsExactly("a");
@@ -217,7 +219,7 @@ class OutboxTest {
 
     @Test
     void shouldDisconnectASlowClientOnceAndNotForWhatPiledUpWhileItWasOffline() {
-        configure(config -> config.queueMessages(2).disconnectSlow(true));
+        configure(config -> config.set("edge.queue-messages", 2).set("edge.slow-clients", "disconnect"));
         connect(1);
         offer(1, "a", "b", "c", "d");
         assertThat(link.disconnects).containsExactly(ReasonCode.QUOTA_EXCEEDED);
@@ -235,7 +237,7 @@ class OutboxTest {
 
     @Test
     void shouldLeaveMemoryToOthersWhenAClientReadsNothing() {
-        configure(config -> config.bufferBytes(4L * LARGE));
+        configure(config -> config.set("edge.buffer-bytes", 4L * LARGE));
         connect(1);
         RecordingLink other = edge.connect("other");
 
@@ -253,7 +255,7 @@ class OutboxTest {
 
     @Test
     void shouldNotLoadAWholeWindowOfPayloadsWhileTheSessionIsBeingStored() {
-        configure(config -> config.bufferBytes(4L * LARGE));
+        configure(config -> config.set("edge.buffer-bytes", 4L * LARGE));
         for (int i = 0; i < 20; i++) {
             edge.offer(recipient("c", 2), publication("m" + i, 2, LARGE));
         }
@@ -273,7 +275,7 @@ class OutboxTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void shouldLeaveMemoryToOtherUsersWhenManyClientsOfOneUserReadNothing(int qos) {
-        configure(config -> config.bufferBytes(qos == 0 ? 200L * LARGE : 40_000));
+        configure(config -> config.set("edge.buffer-bytes", qos == 0 ? 200L * LARGE : 40_000));
         for (int i = 0; i < 10; i++) {
             offerUnread("greedy", "greedy-" + i, qos, 150);
         }
@@ -296,7 +298,7 @@ class OutboxTest {
 
     @Test
     void shouldBoundTheMemoryOfQueues() {
-        configure(config -> config.bufferBytes(10_000));
+        configure(config -> config.set("edge.buffer-bytes", 10_000));
         for (int i = 0; i < 1_000; i++) {
             offer(1, "m" + i);
         }
@@ -359,7 +361,7 @@ class OutboxTest {
 
     @Test
     void shouldTakeMemoryFromTheLongestQueueAndStayWithinTheLimit() {
-        configure(config -> config.bufferBytes(400_000));
+        configure(config -> config.set("edge.buffer-bytes", 400_000));
         Outbox medium = edge.open("medium");
         Outbox late = edge.open("late");
         offerMany(recipient("medium", 1), publication("m", 1, 0), 300);
@@ -380,7 +382,7 @@ class OutboxTest {
 
     @Test
     void shouldNotTakeMemoryFromTheQueueOfAnotherUser() {
-        configure(config -> config.bufferBytes(40_000));
+        configure(config -> config.set("edge.buffer-bytes", 40_000));
         offerUnread("other", "long", 1, 150);
 
         offerUnread("greedy", "short", 1, 100);
@@ -391,7 +393,7 @@ class OutboxTest {
 
     @Test
     void shouldRepeatALossReportUntilItIsAcknowledged() {
-        configure(config -> config.queueMessages(3));
+        configure(config -> config.set("edge.queue-messages", 3));
         offer(1, "deleted", "a", "b", "excess", "excess");
         offer(0, "not promised");
         edge.log.deleteBefore(OutboxFixture.EDGE, 1);

@@ -12,6 +12,7 @@ import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Region;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -287,7 +288,7 @@ class EventsTest {
 
     /** The user of a client is the first letter of its id. */
     private Events events(long maxBytes) {
-        Events next = new Events(new EdgeMetrics(meters), maxBytes, client -> client.substring(0, 1));
+        Events next = new Events(new EdgeMetrics(EdgeId.of("e"), meters), maxBytes, client -> client.substring(0, 1));
         table.addListener(next);
         return next;
     }

@@ -2,7 +2,7 @@ package io.hereabouts.bridge.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.kafka.SessionKey;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class UploadsTest {
     private static final SessionKey EPOCH = SessionKey.upload("fleet", 7);
 
-    private final SessionRegistry registry = new SessionRegistry();
+    private final StoredSessions registry = new StoredSessions();
     private final Uploads uploads = new Uploads(registry, InstantSource.fixed(Instant.EPOCH), () -> {});
     private final List<CompletableFuture<Void>> writes = new ArrayList<>();
 

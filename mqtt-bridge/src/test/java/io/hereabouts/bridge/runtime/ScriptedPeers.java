@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;
@@ -15,7 +15,7 @@ public final class ScriptedPeers {
     private final Peers peers;
 
     public ScriptedPeers(String self) {
-        peers = new Peers(EdgeId.of(self), new SessionRegistry());
+        peers = new Peers(EdgeId.of(self), new StoredSessions());
     }
 
     public Peers peers() {

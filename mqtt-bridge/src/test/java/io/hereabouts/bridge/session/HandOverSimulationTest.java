@@ -8,8 +8,8 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.runtime.session.SessionRegistry;
 import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.Publication;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,7 @@ class HandOverSimulationTest {
 
     private final SimulatedKafka kafka = new SimulatedKafka();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final EdgeMetrics metrics = new EdgeMetrics(meters);
+    private final EdgeMetrics metrics = new EdgeMetrics(EdgeId.of("e"), meters);
     private final Random random = new Random();
     private final List<SimulatedEdge> edges = new ArrayList<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
@@ -315,7 +315,7 @@ class HandOverSimulationTest {
     }
 
     private void assertNothingIsLeftBehind() {
-        SessionRegistry registry = new SessionRegistry();
+        StoredSessions registry = new StoredSessions();
         kafka.sessions.forEach(registry::apply);
         Set<Interest> needed = new HashSet<>();
         for (SimulatedClient client : clients) {

@@ -11,18 +11,18 @@ import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.shared.WithoutGroups;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -78,10 +78,10 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
         EdgeConfig config = EdgeConfig.builder(id, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
                 .adoptAfter(Duration.ofSeconds(8))
                 .build();
-        Peers peers = new Peers(id, new SessionRegistry());
+        Peers peers = new Peers(id, new StoredSessions());
         (random.nextBoolean() ? kafka.sessions : kafka.compactedSessions()).forEach(peers.registry()::apply);
         sessionsRead = kafka.sessions.size();
-        SessionTable table = new SessionTable(new ClientLocations(Optional.empty()));
+        ClientAttributes table = new ClientAttributes(new ClientLocations(Optional.empty()));
         subscriptions = new Subscriptions(id, this, table, List.of(1), 2_000, random.nextLong() >>> 2);
         SharedSubscriptions shared = WithoutGroups.of(peers, subscriptions, table, this, metrics);
         long end = kafka.log(id.value()).records.size();
@@ -107,7 +107,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
                 loop::add,
                 kafka,
                 metrics,
-                config.timing(),
+                config,
                 table,
                 subscriptions,
                 dispatcher,
@@ -158,7 +158,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
 
     private void runTimers() {
         if (kafka.now >= tickAt) {
-            tickAt = kafka.now + EdgeRuntime.TICK.toMillis();
+            tickAt = kafka.now + EdgeLoop.TICK.toMillis();
             subscriptions.tick(kafka.now);
             sessions.tick();
         }

@@ -8,10 +8,10 @@ import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.ScriptedPeers;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.RequestLog;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -44,8 +44,8 @@ class SharedSubscriptionsTest {
     private static final List<Long> BOTH = List.of(7L, GROUP);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final EdgeMetrics metrics = new EdgeMetrics(meters);
-    private final SessionTable sessions = new SessionTable(new ClientLocations(Optional.empty()));
+    private final EdgeMetrics metrics = new EdgeMetrics(EdgeId.of("e"), meters);
+    private final ClientAttributes sessions = new ClientAttributes(new ClientLocations(Optional.empty()));
     private final Subscriptions subscriptions =
             new Subscriptions(HERE, new RequestLog(), sessions, List.of(1), 1_000, 0);
     private final ScriptedLog log = new ScriptedLog();

@@ -2,10 +2,10 @@ package io.hereabouts.bridge.shared;
 
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.FanOut;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import java.time.InstantSource;
 
@@ -15,7 +15,7 @@ public final class WithoutGroups {
     private WithoutGroups() {}
 
     public static SharedSubscriptions of(
-            Peers peers, Subscriptions subscriptions, SessionTable table, DeliveryLog logs, EdgeMetrics metrics) {
+            Peers peers, Subscriptions subscriptions, ClientAttributes table, DeliveryLog logs, EdgeMetrics metrics) {
         RerouteWriter.Sink sink = (qos, key, publication, header) -> {
             throw new AssertionError("rerouted " + key);
         };

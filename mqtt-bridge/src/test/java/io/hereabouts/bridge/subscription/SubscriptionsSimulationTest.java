@@ -5,7 +5,7 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -33,7 +33,7 @@ class SubscriptionsSimulationTest {
     }
 
     private void simulate(Random random, String seed) {
-        SessionTable sessions = new SessionTable(new ClientLocations(Optional.empty()));
+        ClientAttributes sessions = new ClientAttributes(new ClientLocations(Optional.empty()));
         Map<Interest, Integer> requested = new HashMap<>();
         List<long[]> ids = new ArrayList<>();
         Subscriptions.Requests requests = new Subscriptions.Requests() {

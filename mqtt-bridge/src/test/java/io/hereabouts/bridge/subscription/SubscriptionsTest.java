@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.bridge.runtime.SessionTable;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Region;
@@ -27,7 +27,7 @@ class SubscriptionsTest {
     private static final long TIMEOUT = 15_000;
 
     private final RequestLog requests = new RequestLog();
-    private final SessionTable sessions = new SessionTable(new ClientLocations(Optional.empty()));
+    private final ClientAttributes sessions = new ClientAttributes(new ClientLocations(Optional.empty()));
     private final List<String> log = requests.log;
     private final Subscriptions subscriptions =
             new Subscriptions(EdgeId.of("e"), requests, sessions, List.of(1), RETRY, 0);

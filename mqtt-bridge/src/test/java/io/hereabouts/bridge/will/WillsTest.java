@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.geometry.ReportedLocation;
@@ -32,7 +33,7 @@ class WillsTest implements Wills.Owner {
                 return kafka;
             },
             this,
-            new EdgeMetrics(meters));
+            new EdgeMetrics(EdgeId.of("e"), meters));
     private Executor commits = Runnable::run;
 
     @Override

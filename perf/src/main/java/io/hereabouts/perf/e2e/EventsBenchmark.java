@@ -10,6 +10,7 @@ import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Region;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.perf.harness.Benchmark;
@@ -116,7 +117,8 @@ final class EventsBenchmark extends Benchmark {
 
     /** In this process, with the vehicle's id, and the pages that a persistent session keeps. */
     private static double heapPerVehicle() {
-        Events events = new Events(new EdgeMetrics(new SimpleMeterRegistry()), Events.MAX_BYTES, client -> null);
+        Events events = new Events(
+                new EdgeMetrics(EdgeId.of("e"), new SimpleMeterRegistry()), Events.MAX_BYTES, client -> null);
         Constraint constraint = Constraint.of(
                 null, Region.EARTH.id(), "", fence(0), null, new Detection(Set.of(Event.ENTER, Event.EXIT), 0, 0));
         Subscription subscription = new Subscription(

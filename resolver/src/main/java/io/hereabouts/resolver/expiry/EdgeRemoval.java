@@ -9,7 +9,7 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.RemovalPhase;
 import io.hereabouts.runtime.kafka.StoredInterest;
 import io.hereabouts.runtime.session.OrphanedSessionCleanup;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.SessionKey;
@@ -151,8 +151,8 @@ final class EdgeRemoval implements AutoCloseable {
         return found.size();
     }
 
-    private SessionRegistry sessions() {
-        return SessionRegistry.read(kafka, topics, client -> true);
+    private StoredSessions sessions() {
+        return StoredSessions.read(kafka, topics, client -> true);
     }
 
     /**
@@ -221,7 +221,7 @@ final class EdgeRemoval implements AutoCloseable {
     /** The records after the edge's checkpoint. Other edges may have delivered some to sessions that they took over. */
     private long undelivered(EdgeId edge, String topic) throws InterruptedException {
         try {
-            SessionRegistry.Checkpoint last = sessions().checkpoints().get(edge.value());
+            StoredSessions.Checkpoint last = sessions().checkpoints().get(edge.value());
             long end = endOffsets(topic).getOrDefault(new TopicPartition(topic, 0), 0L);
             return last == null ? 0 : Math.max(0, end - last.value().getRead());
         } catch (KafkaException e) {

@@ -11,7 +11,7 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.RemovalPhase;
 import io.hereabouts.runtime.kafka.StoredInterest;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.session.SessionRegistry;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.SessionClaim;
@@ -319,7 +319,7 @@ class EdgeRemovalIT {
     /** The edge's interests, and the sessions that it owns. */
     private List<Object> leftovers() {
         List<Object> left = new ArrayList<>(StoredInterest.find(CONNECTION, TOPICS, edge));
-        SessionRegistry sessions = sessions();
+        StoredSessions sessions = sessions();
         sessions.clients().stream()
                 .flatMap(client -> sessions.owner(client).stream())
                 .filter(owner -> owner.edge().equals(edge.value()))
@@ -327,8 +327,8 @@ class EdgeRemovalIT {
         return left;
     }
 
-    private static SessionRegistry sessions() {
-        return SessionRegistry.read(CONNECTION, TOPICS, client -> true);
+    private static StoredSessions sessions() {
+        return StoredSessions.read(CONNECTION, TOPICS, client -> true);
     }
 
     /** Writes a claim, whose id is that of its edge, and a cursor. */

@@ -53,7 +53,7 @@ public final class OrphanedSessionCleanup {
      * @return how many wills were published
      * @throws KafkaException if a write fails
      */
-    public int cleanUp(EdgeId edge, SessionRegistry sessions) throws InterruptedException {
+    public int cleanUp(EdgeId edge, StoredSessions sessions) throws InterruptedException {
         List<Will> wills = new ArrayList<>();
         List<ProducerRecord<byte[], byte[]>> tombstones = new ArrayList<>();
         for (String client : sessions.clients()) {

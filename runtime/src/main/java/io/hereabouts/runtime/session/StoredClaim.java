@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A claim in the Kafka topic {@code sessions}, and the session that is stored under it. Values are kept as bytes, which
- * take the least memory. Owned by the thread of its {@link SessionRegistry}.
+ * take the least memory. Owned by the thread of its {@link StoredSessions}.
  */
 public final class StoredClaim {
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * hereabouts.connections} at DEBUG. Only the edge loop writes the list. Any thread may read it, so that a search delays
  * no delivery.
  */
-public final class SessionDirectory {
+public final class ClientDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger("hereabouts.connections");
 
@@ -24,7 +24,7 @@ public final class SessionDirectory {
 
     private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
 
-    SessionDirectory() {}
+    ClientDirectory() {}
 
     public Optional<Entry> find(String client) {
         return Optional.ofNullable(entries.get(client));

@@ -1,12 +1,15 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.Outboxes;
-import io.hereabouts.bridge.runtime.EdgeRuntime;
+import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionListener;
-import io.hereabouts.bridge.runtime.SessionTable;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -25,12 +28,13 @@ import org.slf4j.LoggerFactory;
  * The entry point to the sessions of an edge. Restores the sessions when the edge starts, follows their connections,
  * and drains them when the edge stops. Methods are thread-safe unless they say otherwise.
  */
-public final class Sessions {
+public final class SessionService {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SessionService.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    private final EdgeRuntime runtime;
+    private final EdgeLifecycle lifecycle;
+    private final EdgeLoop loop;
     private final BooleanSupplier kafkaDown;
     private final SessionCoordinator sessions;
     private volatile boolean draining;
@@ -40,25 +44,29 @@ public final class Sessions {
      *
      * @param listeners are notified in this order
      */
-    public Sessions(
-            EdgeRuntime runtime,
+    public SessionService(
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
             SessionStore topic,
-            SessionTable table,
+            ClientAttributes table,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
             SharedSubscriptions shared,
             Wills.Publisher willPublisher,
             List<SessionListener> listeners,
             BooleanSupplier kafkaDown) {
-        this.runtime = runtime;
+        this.lifecycle = lifecycle;
+        this.loop = loop;
         this.kafkaDown = kafkaDown;
         this.sessions = new SessionCoordinator(
                 topic.peers(),
-                runtime.runId(),
-                runtime.loop(),
-                runtime.clock(),
-                runtime.metrics(),
-                runtime.config().timing(),
+                lifecycle.runId(),
+                loop,
+                loop.clock(),
+                metrics,
+                config,
                 table,
                 subscriptions,
                 deliveries,
@@ -67,35 +75,35 @@ public final class Sessions {
                 listeners,
                 topic.openWriter(),
                 kafkaDown);
-        runtime.onFenced(sessions.writer::abandon);
-        CompletableFuture.runAsync(sessions::recover, runtime.loop()).join();
+        lifecycle.onFenced(sessions.writer::abandon);
+        CompletableFuture.runAsync(sessions::recover, loop).join();
         topic.follow(sessions::read);
-        runtime.own(this::stop);
+        lifecycle.own(this::stop);
 
-        runtime.every(EdgeRuntime.TICK, sessions::tick);
-        runtime.every(Peers.ROUND, sessions::endRound);
-        runtime.beforeClose(this::drain);
-        runtime.checkReadiness(() -> draining ? Optional.of("it is stopping") : Optional.empty());
+        loop.every(EdgeLoop.TICK, sessions::tick);
+        loop.every(Peers.ROUND, sessions::endRound);
+        lifecycle.beforeClose(this::drain);
+        lifecycle.checkReadiness(() -> draining ? Optional.of("it is stopping") : Optional.empty());
         Outboxes outboxes = deliveries.outboxes();
-        runtime.gauge("hereabouts.edge.sessions", directory()::sessions);
-        runtime.gauge("hereabouts.edge.connections", directory()::connections);
-        runtime.sampledGauge("hereabouts.edge.in.flight", () -> outboxes.total(Outboxes.Backlog::inFlight));
-        runtime.sampledGauge("hereabouts.edge.queued", () -> outboxes.total(Outboxes.Backlog::waiting));
-        runtime.sampledGauge("hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
-        runtime.sampledGauge("hereabouts.edge.tracks.bytes", deliveries.events()::bytes);
+        metrics.gauge("hereabouts.edge.sessions", directory()::sessions);
+        metrics.gauge("hereabouts.edge.connections", directory()::connections);
+        metrics.sampledGauge(loop, "hereabouts.edge.in.flight", () -> outboxes.total(Outboxes.Backlog::inFlight));
+        metrics.sampledGauge(loop, "hereabouts.edge.queued", () -> outboxes.total(Outboxes.Backlog::waiting));
+        metrics.sampledGauge(loop, "hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
+        metrics.sampledGauge(loop, "hereabouts.edge.tracks.bytes", deliveries.events()::bytes);
     }
 
     /** Completes with whether the client id belongs to another user, on this edge or any other. */
     public CompletableFuture<Boolean> belongsToAnother(String client, String user) {
-        return runtime.loop().submit(() -> sessions.belongsToAnother(client, user));
+        return loop.submit(() -> sessions.belongsToAnother(client, user));
     }
 
     /** Gives an authenticated connection its session. The connection is accepted or refused later. */
     public void connect(ClientConnection connection) {
-        runtime.loop().execute(() -> sessions.connect(connection));
+        loop.execute(() -> sessions.connect(connection));
     }
 
-    public SessionDirectory directory() {
+    public ClientDirectory directory() {
         return sessions.lifecycle.directory;
     }
 
@@ -107,17 +115,18 @@ public final class Sessions {
      */
     public CompletableFuture<Boolean> disconnect(String client, boolean endsSession) {
         String reason = endsSession ? "an operator has ended the session" : "disconnected by an operator";
-        return runtime.loop().submit(() -> sessions.disconnect(client, endsSession, reason));
+        return loop.submit(() -> sessions.disconnect(client, endsSession, reason));
     }
 
     /** Ends a session that the security file forbids, and returns whether it was here. Edge loop only. */
     boolean revoke(String client, String reason) {
+        loop.assertInLoop();
         return sessions.disconnect(client, true, reason);
     }
 
     /** Passes a client's PUBACK, PUBREC and PUBCOMP packets to its outbox. */
     public void acknowledged(ClientConnection connection, List<Acknowledgement> acknowledgements) {
-        runtime.loop().execute(() -> sessions.acknowledged(connection, acknowledgements));
+        loop.execute(() -> sessions.acknowledged(connection, acknowledgements));
     }
 
     /**
@@ -127,7 +136,7 @@ public final class Sessions {
      * @param expirySeconds how long the session lasts from now on
      */
     public void closed(ClientConnection connection, boolean normal, long expirySeconds) {
-        runtime.loop().execute(() -> sessions.closed(connection, normal, expirySeconds));
+        loop.execute(() -> sessions.closed(connection, normal, expirySeconds));
     }
 
     /** The result may be used only on the edge loop. */
@@ -142,6 +151,7 @@ public final class Sessions {
 
     /** Adds a record that belongs to no session to the next commit. Null deletes the key. Edge loop only. */
     public void store(SessionKey key, byte @Nullable [] value) {
+        loop.assertInLoop();
         sessions.writer.put(key, value);
     }
 
@@ -152,30 +162,30 @@ public final class Sessions {
 
     private void drain() {
         draining = true;
-        runtime.loop().execute(sessions::drain);
+        loop.execute(sessions::drain);
         var unused = await(sessions::isDrained);
     }
 
     /** Stores all sessions a last time. Runs after the listeners and the readers of deliveries have stopped. */
     @SuppressWarnings("FutureReturnValueIgnored") // both futures are awaited
     private void stop() {
-        runtime.loop().execute(sessions::closeAll);
+        loop.execute(sessions::closeAll);
         var unused = await(sessions::isDrained);
-        CompletableFuture<Void> stored =
-                runtime.loop().submit(sessions.writer::stop).join();
+        CompletableFuture<Void> stored = loop.submit(sessions.writer::stop).join();
         if (await(stored::isDone)) {
-            if (runtime.loop().submit(sessions::isVacant).join()) {
-                runtime.vacate();
+            if (loop.submit(sessions::isVacant).join()) {
+                lifecycle.vacate();
             }
-        } else if (!runtime.isFenced()) {
+        } else if (!lifecycle.isFenced()) {
             LOG.warn("Kafka has not taken the last checkpoint; the last deliveries will be duplicated");
         }
-        runtime.loop().execute(sessions.writer::abandon);
+        loop.execute(sessions.writer::abandon);
     }
 
     private boolean await(BooleanSupplier condition) {
-        return runtime.await(
-                        () -> condition.getAsBoolean() || runtime.isFenced() || kafkaDown.getAsBoolean(), STOP_TIMEOUT)
-                && runtime.loop().submit(condition::getAsBoolean).join();
+        return loop.await(
+                        () -> condition.getAsBoolean() || lifecycle.isFenced() || kafkaDown.getAsBoolean(),
+                        STOP_TIMEOUT)
+                && loop.submit(condition::getAsBoolean).join();
     }
 }

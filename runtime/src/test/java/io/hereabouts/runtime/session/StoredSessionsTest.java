@@ -16,9 +16,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class SessionRegistryTest {
+class StoredSessionsTest {
 
-    private final SessionRegistry registry = new SessionRegistry();
+    private final StoredSessions registry = new StoredSessions();
 
     @Test
     void shouldLetTheLastClaimOwnTheSessionThatIsStoredUnderAnEarlierOne() {
@@ -118,7 +118,7 @@ class SessionRegistryTest {
                 new EdgeCheckpoint("run", 1L, false, 2L, List.of(), 3L, List.of(), List.of(), List.of());
         apply(SessionKey.checkpoint("e").bytes(), Framing.encode(checkpoint));
         assertThat(registry.checkpoints().values())
-                .extracting(SessionRegistry.Checkpoint::value)
+                .extracting(StoredSessions.Checkpoint::value)
                 .containsExactly(checkpoint);
         assertThat(registry.clients()).isEmpty();
 

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Which clients are connected, where they are, and whose sessions are catching up. Owned by the edge's thread. */
-public final class SessionTable {
+/** Which clients are connected, where they are, and whose sessions are catching up. Owned by the edge loop. */
+public final class ClientAttributes {
 
     /**
      * Why the edge ends a session on its own initiative.
@@ -37,7 +37,7 @@ public final class SessionTable {
     private final Map<String, Predicate<NeighborhoodId>> inspectable = new HashMap<>();
     private final ClientLocations locations;
 
-    public SessionTable(ClientLocations locations) {
+    public ClientAttributes(ClientLocations locations) {
         this.locations = locations;
     }
 
@@ -120,7 +120,7 @@ public final class SessionTable {
 
     /**
      * Asks for the client's session to be ended. That happens after the current task and within one
-     * {@link EdgeRuntime#TICK}, so the caller may be iterating over subscriptions.
+     * {@link EdgeLoop#TICK}, so the caller may be iterating over subscriptions.
      */
     public void abort(String client, Abort why) {
         aborted.putIfAbsent(client, why);

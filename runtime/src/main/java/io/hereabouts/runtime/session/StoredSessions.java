@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * the checkpoints of edges. The topic has one partition, so all readers see the claims in the same order and agree on
  * the owner of each session (docs/design/sessions.md). Not thread-safe, unless a method says otherwise.
  */
-public final class SessionRegistry {
+public final class StoredSessions {
 
     /**
      * The last checkpoint of an edge.
@@ -43,7 +43,7 @@ public final class SessionRegistry {
 
     private record Upload(long sequence, long appendedAt) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(SessionRegistry.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StoredSessions.class);
 
     private final Map<String, List<StoredClaim>> byClient = new HashMap<>();
     private final Map<String, Checkpoint> checkpoints = new HashMap<>();
@@ -54,8 +54,8 @@ public final class SessionRegistry {
      *
      * @throws org.apache.kafka.common.KafkaException if Kafka does not answer
      */
-    public static SessionRegistry read(KafkaConnection kafka, TopicCatalogue topics, Predicate<String> clients) {
-        SessionRegistry registry = new SessionRegistry();
+    public static StoredSessions read(KafkaConnection kafka, TopicCatalogue topics, Predicate<String> clients) {
+        StoredSessions registry = new StoredSessions();
         TopicReader.readAll(kafka, topics.sessions(), record -> registry.apply(record)
                 .filter(key -> !clients.test(key.client()))
                 .ifPresent(key -> registry.byClient.remove(key.client())));

@@ -1,15 +1,12 @@
 package io.hereabouts.bridge.runtime;
 
-import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.TopicFollower;
-import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,19 +15,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life cycle that the features of an edge plug into. While it is constructed, a feature registers its timers,
- * readers, health checks and what it has to close. The runtime knows no feature. An edge goes through these steps:
+ * The life cycle that the features of an edge plug into. While it is constructed, a feature registers its
+ * readers, health checks and what it has to close. An edge goes through these steps:
  *
  * <ol>
  *   <li>The features are constructed, each after those that it needs.
@@ -40,20 +33,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Tasks of a step run in the order of their registration. Thread-safe.
  */
-public final class EdgeRuntime implements HealthCheck, AutoCloseable {
+public final class EdgeLifecycle implements HealthCheck, AutoCloseable {
 
-    /** The interval of timers that check deadlines. */
-    public static final Duration TICK = Duration.ofMillis(100);
+    private static final Logger LOG = LoggerFactory.getLogger(EdgeLifecycle.class);
 
-    /** The interval of timers that go through all clients or neighborhoods. */
-    public static final Duration SWEEP = Duration.ofSeconds(2);
-
-    private static final Logger LOG = LoggerFactory.getLogger(EdgeRuntime.class);
-    private static final long POLL_MILLIS = 10;
-
-    private final EdgeConfig config;
-    private final EdgeMetrics metrics;
-    private final Clock clock;
     private final EdgeLoop loop;
 
     private final String runId = Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
@@ -68,16 +51,10 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     private final CompletableFuture<String> fenced = new CompletableFuture<>();
     private final CompletableFuture<String> end = new CompletableFuture<>();
     private volatile boolean vacant;
-    private final Object adminLock = new Object();
-    private @Nullable Admin admin;
 
-    /** Starts the edge's thread. */
-    public EdgeRuntime(EdgeConfig config, MeterRegistry registry, Clock clock) {
-        this.config = config;
-        this.metrics = new EdgeMetrics(registry);
-        this.clock = clock;
-        this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + config.edge(), this::failOnLoop));
-        owned.add(this::closeAdmin);
+    /** Starts the edge loop. */
+    public EdgeLifecycle(EdgeId edge, Clock clock) {
+        this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + edge, clock, this::failOnLoop));
         watchdog.watch("the edge loop", loop::probe);
         watch(watchdog);
         afterStart(this::startWatchdog);
@@ -85,7 +62,7 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
 
     private void startWatchdog() {
         ScheduledExecutorService timer =
-                Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(clientId("watchdog")));
+                Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-edge-watchdog"));
         owned.add(timer::shutdownNow);
         var unused = timer.scheduleWithFixedDelay(watchdog::tick, 1, 1, TimeUnit.SECONDS);
     }
@@ -95,24 +72,7 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         return watchdog;
     }
 
-    public EdgeConfig config() {
-        return config;
-    }
-
-    public EdgeMetrics metrics() {
-        return metrics;
-    }
-
-    public Clock clock() {
-        return clock;
-    }
-
-    /** Milliseconds since 1970. */
-    public long now() {
-        return clock.millis();
-    }
-
-    /** The edge's thread. */
+    /** The edge loop. */
     public EdgeLoop loop() {
         return loop;
     }
@@ -122,17 +82,12 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         return runId;
     }
 
-    /** The Kafka client id and thread name for a part of this edge. */
-    public String clientId(String part) {
-        return "hereabouts-edge-" + config.edge() + "-" + part;
-    }
-
     /** Closes the part with the edge, before everything that was owned earlier. */
     public <T extends AutoCloseable> T own(T part) {
         return owned.add(part);
     }
 
-    /** Runs the task on the edge's thread at the point where a part that is {@linkplain #own owned} now is closed. */
+    /** Runs the task on the edge loop at the point where a part that is {@linkplain #own owned} now is closed. */
     public void onClose(Runnable task) {
         owned.add(() -> loop.execute(task));
     }
@@ -145,34 +100,6 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
     /** Runs the task when an edge that has started is closed, while everything still works; it may block. */
     public void beforeClose(Runnable task) {
         beforeClose.add(task);
-    }
-
-    /** Runs the task on the edge's thread at this interval, once the broker listens. */
-    public void every(Duration interval, Runnable task) {
-        afterStart(() -> loop.every(interval, task));
-    }
-
-    /** Opens a reader for a part of this edge. It is closed with the edge, also if no follower takes it over. */
-    public TopicReader reader(String part) {
-        return own(TopicReader.open(config.kafka().consumer(clientId(part))));
-    }
-
-    /** The edge's Kafka admin client, made when it is first needed: a field edge has none. */
-    public Admin admin() {
-        synchronized (adminLock) {
-            if (admin == null) {
-                admin = Admin.create(config.kafka().base(clientId("admin")));
-            }
-            return admin;
-        }
-    }
-
-    private void closeAdmin() {
-        synchronized (adminLock) {
-            if (admin != null) {
-                admin.close(Duration.ZERO);
-            }
-        }
     }
 
     /** Starts the follower now, includes it in the edge's health, and closes it with the edge. */
@@ -203,24 +130,12 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         readiness.add(check);
     }
 
-    /** Registers a gauge whose value any thread may read. */
-    public void gauge(String name, Supplier<Number> value) {
-        metrics.gauge(name, config.edge(), value);
-    }
-
-    /** Registers a gauge whose value is sampled on the edge's thread at each {@link #SWEEP}. */
-    public void sampledGauge(String name, LongSupplier value) {
-        AtomicLong sample = new AtomicLong();
-        gauge(name, sample::get);
-        every(SWEEP, () -> sample.set(value.getAsLong()));
-    }
-
-    /** Adds a condition to {@link #isFlushed}; it is evaluated on the edge's thread. */
+    /** Adds a condition to {@link #isFlushed}; it is evaluated on the edge loop. */
     public void flushedWhen(BooleanSupplier condition) {
         flushed.add(condition);
     }
 
-    /** Whether Kafka has acknowledged all that the features record of their clients. For the edge's thread. */
+    /** Whether Kafka has acknowledged all that the features record of their clients. For the edge loop. */
     public boolean isFlushed() {
         return flushed.stream().allMatch(BooleanSupplier::getAsBoolean);
     }
@@ -235,34 +150,13 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         return vacant;
     }
 
-    /**
-     * Waits until a condition holds, which is evaluated on the edge's thread. Not for that thread.
-     *
-     * @return false after the timeout or an interrupt
-     */
-    public boolean await(BooleanSupplier condition, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        try {
-            while (!loop.submit(condition::getAsBoolean).join()) {
-                if (System.nanoTime() - deadline >= 0) {
-                    return false;
-                }
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            }
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-    }
-
-    /** Runs an idempotent task on the edge's thread when the edge is {@linkplain #fence fenced}, before it closes. */
+    /** Runs an idempotent task on the edge loop when the edge is {@linkplain #fence fenced}, before it closes. */
     public void onFenced(Runnable task) {
         var unused = fenced.thenRun(() -> loop.execute(task));
         onFailure(task);
     }
 
-    /** Runs the task on the edge's thread right after each unexpected exception there, before any queued task. */
+    /** Runs the task on the edge loop right after each unexpected exception there, before any queued task. */
     public void onFailure(Runnable task) {
         onFailure.add(task);
     }
@@ -315,6 +209,7 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
         if (isFenced()) {
             throw new IllegalStateException(fenced.join());
         }
+        loop.startTimers();
         beforeClose.forEach(task -> owned.add(task::run));
     }
 
@@ -324,7 +219,7 @@ public final class EdgeRuntime implements HealthCheck, AutoCloseable {
             return Optional.of(fenced.join());
         }
         if (!loop.isAlive()) {
-            return Optional.of("the edge's thread has ended");
+            return Optional.of("the edge loop has ended");
         }
         return checks.stream().flatMap(check -> check.dead().stream()).findFirst();
     }
