@@ -22,7 +22,7 @@ import java.util.List;
 /**
  * Requires a connection to begin with a header of the <a
  * href="https://www.haproxy.org/download/2.6/doc/proxy-protocol.txt">PROXY protocol</a>, version 1 or 2, ahead of TLS
- * and WebSocket. The header's source becomes the channel's remote address, so HiveMQ and all extensions see it. A
+ * and WebSocket. The header's source becomes the channel's remote address, so HiveMQ and the edge both see it. A
  * header without an IP address, such as a health check's, leaves the address as it is. After the header nothing of this
  * stays in the pipeline; HiveMQ's timeouts close a connection that sends none. Confined to the channel's event loop.
  */
