@@ -134,11 +134,14 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
         } else if (packet instanceof DISCONNECT && accepted == null) {
             // A DISCONNECT must not precede the CONNACK (MQTT 5.0 §3.14).
             var unused = ctx.close(promise);
+        } else if (packet instanceof DISCONNECT sent) {
+            // HiveMQ closes the socket when its promise completes. A client that exceeds the Receive Maximum is still
+            // sending, so it would get a TCP reset before it has read the reason.
+            boolean lingers = sent.getReasonCode() == Mqtt5DisconnectReasonCode.RECEIVE_MAXIMUM_EXCEEDED;
+            var unused = ctx.write(packet, lingers ? ctx.newPromise() : promise);
+            var unusedTimer = ctx.executor().schedule(this::closeChannel, CLOSE_SECONDS, TimeUnit.SECONDS);
         } else {
             var unused = ctx.write(packet, promise);
-            if (packet instanceof DISCONNECT) {
-                var unusedTimer = ctx.executor().schedule(this::closeChannel, CLOSE_SECONDS, TimeUnit.SECONDS);
-            }
         }
     }
 

@@ -2,8 +2,6 @@ package io.hereabouts.system.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.hivemq.mqtt.message.connack.CONNACK;
-import com.hivemq.mqtt.message.suback.SUBACK;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
