@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Options;
 
 /** A client with a persistent session that keeps the rules of MQTT 5, and records what it gets. */
 final class SimulatedClient {
