@@ -126,8 +126,7 @@ final class InboundPublishes implements PublishIntake {
         }
         CompletableFuture<Void> refused = CompletableFuture.failedFuture(refusal);
         // A PUBREC with an error frees the packet id, which an earlier run of the edge may have stored. An MQTT 3
-        // client
-        // gets no such PUBREC: it is either disconnected, or sends a PUBREL.
+        // client gets no such PUBREC: it is either disconnected, or sends a PUBREL.
         return qos == 2 && !client.protocol().isMqtt3() ? released(packetId).thenCompose(done -> refused) : refused;
     }
 

@@ -663,6 +663,11 @@ public final class Outbox {
                 .orElse(Long.MAX_VALUE);
     }
 
+    void countLoss() {
+        lost++;
+        changed = true;
+    }
+
     /** Whether the session ends with its present connection, so that no cursor lists its copies. */
     boolean isTransient() {
         return connection != null && storage == null;

@@ -183,7 +183,7 @@ public final class Outboxes {
     void reportGap(Predicate<Outbox> isAffected) {
         byClient.values().stream()
                 .filter(outbox -> !outbox.isCatchingUp() && isAffected.test(outbox))
-                .forEach(outbox -> outbox.lost++);
+                .forEach(Outbox::countLoss);
     }
 
     void flushLater(Outbox outbox) {
@@ -382,7 +382,7 @@ public final class Outboxes {
     private void discarded(String client, int qos, DropReason reason, String cause) {
         Outbox outbox = byClient.get(client);
         if (outbox != null) {
-            outbox.lost++;
+            outbox.countLoss();
         }
         metrics.dropped(reason, qos);
         log.dropped(client, reason, cause, clock.millis());

@@ -73,7 +73,7 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
         try {
             return decode(client, ByteBuffer.wrap(framed));
         } catch (UndecodableException e) {
-            throw new IllegalStateException("could be decoded before", e);
+            throw new IllegalStateException("Cannot decode a queue page that was valid earlier", e);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports each connection of any listener before its first byte is read; the SDK reports none before its CONNECT.
+ * Reports each connection of any listener before its first byte is read, for which HiveMQ has no hook.
  * HiveMQ adds each channel to one group when it becomes active, and a gauge leads to that group. This class takes the
  * place of the group's map. Thread-safe.
  */

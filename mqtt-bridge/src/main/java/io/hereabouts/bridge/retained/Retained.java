@@ -130,7 +130,7 @@ final class Retained extends RetainedMessage {
         try {
             return Message.of(key.entity(), Framing.decode(framed, Publication.class), 0);
         } catch (UndecodableException e) {
-            throw new IllegalStateException("could be decoded before", e);
+            throw new IllegalStateException("Cannot decode a retained message that was valid earlier", e);
         }
     }
 

@@ -39,6 +39,9 @@ final class RetainedFeed {
     /** Bounds the work of the edge loop for a SUBSCRIBE with many overlapping topic filters. */
     private static final int MAX_SNAPSHOT_MESSAGES = 1_000_000;
 
+    /** No deferred request is searched for while this many pairs of a candidate and a request wait. */
+    static final int MAX_WAITING_PAIRS = 50_000;
+
     private static final Comparator<Retained> BY_POSITION = Comparator.comparing(
             Retained::position,
             Comparator.comparingInt(SourcePosition::generation).thenComparingLong(SourcePosition::offset));
@@ -71,6 +74,10 @@ final class RetainedFeed {
     private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>();
     private final List<Arrival> arrivals = new ArrayList<>();
     private final Map<RetainedKey, Deque<Candidate>> waiting = new LinkedHashMap<>();
+
+    /** The requests that have no snapshot. They become candidates a few at a time, which bounds the memory. */
+    private final Map<Subscription.Key, RetainedRequest> deferred = new LinkedHashMap<>();
+
     private long searches;
 
     /** @param graceMillis how long after a publication is in Kafka its retained record may follow */
@@ -97,23 +104,49 @@ final class RetainedFeed {
         for (RetainedRequest request : lookup.requests()) {
             request.searchNumber = ++searches;
             beginGracePeriod(request, now);
+            if (total >= MAX_SNAPSHOT_MESSAGES || lookup.result().isDone()) {
+                defer(request);
+                continue;
+            }
             List<Retained> first = new ArrayList<>();
             for (Retained retained : matching(request.subscription, now)) {
+                total++;
                 // A replacement skips no live messages, so an older one could still follow a recent retained message.
                 boolean mustWait =
                         request.replaces && retained.ref().appendedAt() > now - graceMillis && !routed.test(retained);
-                if (mustWait || total >= MAX_SNAPSHOT_MESSAGES) {
+                if (mustWait) {
                     candidate(retained).requests.add(request);
                 } else {
                     first.add(retained);
                 }
             }
-            total += first.size();
             matches.put(request, first);
         }
         if (!lookup.result().complete(new RetainedLookup.Snapshot(matches, published.copy()))) {
-            matches.forEach((request, late) ->
-                    late.forEach(retained -> candidate(retained).requests.add(request)));
+            matches.keySet().forEach(this::defer);
+        }
+        searchDeferred(now);
+    }
+
+    private void defer(RetainedRequest request) {
+        deferred.put(request.subscription.key(), request);
+    }
+
+    private void searchDeferred(long now) {
+        if (deferred.isEmpty()) {
+            return;
+        }
+        long pairs = waiting.values().stream()
+                .flatMap(Deque::stream)
+                .mapToLong(each -> each.requests.size())
+                .sum();
+        for (var requests = deferred.values().iterator(); requests.hasNext() && pairs < MAX_WAITING_PAIRS; ) {
+            RetainedRequest request = requests.next();
+            requests.remove();
+            for (Retained retained : matching(request.subscription, now)) {
+                candidate(retained).requests.add(request);
+                pairs++;
+            }
         }
     }
 
@@ -184,7 +217,7 @@ final class RetainedFeed {
     }
 
     public boolean isWaiting() {
-        return !waiting.isEmpty();
+        return !waiting.isEmpty() || !deferred.isEmpty();
     }
 
     /**
@@ -193,6 +226,7 @@ final class RetainedFeed {
      * @param routed whether the routing watermark has passed a message
      */
     public List<RetainedCandidate> due(Predicate<Retained> routed, long now) {
+        searchDeferred(now);
         List<Candidate> due = new ArrayList<>();
         for (Iterator<Deque<Candidate>> all = waiting.values().iterator(); all.hasNext(); ) {
             Deque<Candidate> ofKey = all.next();

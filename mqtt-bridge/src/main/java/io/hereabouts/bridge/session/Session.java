@@ -12,6 +12,9 @@ final class Session {
     final String aclDigest;
     long expirySeconds;
 
+    /** The expiry that applies again if the present connection ends before its CONNACK; 0 for a new session. */
+    long expiryBeforeConnect;
+
     /** Null while the client is offline; set before the CONNACK. */
     @Nullable
     ClientConnection connection;

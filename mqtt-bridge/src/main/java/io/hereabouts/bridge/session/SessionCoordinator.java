@@ -172,7 +172,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
             return !own.session.isExpired(clock.millis())
                     && StoredSessions.areDifferentUsers(own.claim.getUser(), user);
         }
-        // a claim of this edge without a session is about to be deleted, or is decided when it is read
+        // This edge's own claim does not count without a session: it is either being deleted, or not decided yet.
         return peers.registry()
                 .owner(client)
                 .filter(owner -> !owner.edge().equals(peers.self().value()))

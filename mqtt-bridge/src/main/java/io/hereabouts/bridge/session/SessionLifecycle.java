@@ -203,6 +203,7 @@ final class SessionLifecycle {
         }
         session.connection = connection;
         table.setAdmission(own.client, identity.admission());
+        session.expiryBeforeConnect = session.expirySeconds;
         session.expirySeconds = request.expirySeconds();
         session.received.persistent(session.isPersistent());
         wills.connected(own.client, request.will());
@@ -236,10 +237,12 @@ final class SessionLifecycle {
         } else {
             wills.lost(own.client, expirySeconds, clock.millis());
         }
+        // A connection without a CONNACK must neither end a session, nor leave an empty one that the client's next
+        // attempt would find as Session Present.
+        session.expirySeconds = own.state() == SessionState.ONLINE ? expirySeconds : session.expiryBeforeConnect;
         own.apply(Transition.DISCONNECT);
         session.connection = null;
         session.disconnectedAt = clock.millis();
-        session.expirySeconds = expirySeconds;
         table.disconnect(own.client);
         directory.disconnected(own.client, normal);
         subscriptions.abortAllOf(own.client);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RetainedFeedTest {
@@ -188,5 +189,20 @@ class RetainedFeedTest {
         members.put(HERE, Set.of("e3", "e5", "nothing"));
         subscribed(S);
         assertThat(due(99)).containsExactly("3 [s]0", "5 [s]0");
+    }
+
+    @Test
+    void shouldBoundTheCandidatesOfManyLateSearchesAndLoseNone() {
+        int messages = 1_000;
+        int clients = RetainedFeed.MAX_WAITING_PAIRS / messages;
+        IntStream.range(0, messages).forEach(i -> retain(kept("a/" + i, "in", i)));
+        IntStream.range(0, 2 * clients).forEach(i -> subscribed(subscription("c" + i, "a/+")));
+
+        for (int half = 0; half < 2; half++) {
+            assertThat(feed.due(retained -> true, 0))
+                    .hasSize(messages)
+                    .allMatch(candidate -> candidate.requests().size() == clients);
+        }
+        assertThat(feed.isWaiting()).isFalse();
     }
 }

@@ -127,7 +127,7 @@ class SchemaRegistryIT {
     /** The file differs from the schema of the generated class, which has hints for Java. */
     @Test
     void shouldFindTheIdOfASchemaFileAlsoForAGenerationThatIsYetToCome() throws Exception {
-        AvroSchema file = new AvroSchema(Files.readString(Path.of("src/main/avro/publication.avsc")));
+        AvroSchema file = new AvroSchema(Files.readString(Path.of("../schemas/src/main/avro/publication.avsc")));
         String subject = topics.at(new Generation(7, 1)).publications() + "-value";
 
         assertThat(client().getId(subject, file)).isEqualTo(SchemaIds.PUBLICATION);
