@@ -236,7 +236,10 @@ final class ScriptedPipeline implements AutoCloseable {
                     || world.getOrDefault(interest.neighborhood(), Set.of()).contains(entity);
             if (contains && interest.topicFilter().matches(topic)) {
                 byEdge.computeIfAbsent(interest.edge(), e -> new HashSet<>())
-                        .add(interest.neighborhood().handle());
+                        .add(
+                                interest.isShared()
+                                        ? interest.group().handle()
+                                        : interest.neighborhood().handle());
             }
         }
         byEdge.forEach((edge, handles) -> deliver(edge, entity, record, owner, record.offset(), handles));

@@ -215,7 +215,7 @@ class UserIsolationIT {
 
         reload(file.replace(OWN_CHAT, "").replace("  bob:", "  robert:"));
 
-        await().until(() -> revokedWills() == revoked + 2 && reader.payloads().contains("alice"));
+        await().until(() -> revokedWills() == revoked + 3 && reader.payloads().contains("alice"));
         assertThat(reader.payloads()).containsExactly("alice");
         await("the client id is free")
                 .until(() -> client(secured.edge, "removed", "root").tryConnect() == 0);
