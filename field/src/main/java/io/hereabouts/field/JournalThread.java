@@ -32,6 +32,7 @@ final class JournalThread implements Executor, AutoCloseable {
             failed = true;
             lifecycle.fail(error);
         });
+        loop.startTimers();
         this.store = store;
     }
 

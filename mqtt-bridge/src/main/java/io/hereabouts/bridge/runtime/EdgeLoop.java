@@ -78,7 +78,7 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         }
     }
 
-    /** Runs the task at this interval once the edge has started. A run is skipped while the previous one is queued. */
+    /** Runs the task at this interval after {@link #startTimers}. A run is skipped while the previous one is queued. */
     public void every(Duration interval, Runnable task) {
         AtomicBoolean queued = new AtomicBoolean();
         Runnable tick = () -> {
@@ -95,7 +95,8 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         });
     }
 
-    void startTimers() {
+    /** Starts the timers that {@link #every} has registered. Later ones start at once. */
+    public void startTimers() {
         timersStarted.complete(null);
     }
 
