@@ -12,7 +12,8 @@
   <description>Harness: filter index, router load, end-to-end load, subscribing, resolving, spatial filter mapping</description>
 
   <properties>
-    <it.forks>2</it.forks>
+    <!-- One chaos test or benchmark keeps two cores busy. Two at once take much longer than one after the other. -->
+    <it.forks>1</it.forks>
     <!-- benchmarks measure the heap after System.gc() -->
     <it.jvm.tuning/>
   </properties>

@@ -6,7 +6,7 @@ import io.hereabouts.perf.Benchmarks;
 import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.Result;
 
-/** Runs {@code perf chaos}. Each run takes minutes and has its own test class, so that the forks share the runs. */
+/** Runs {@code perf chaos}. Each run takes minutes and has its own test class, so that each reports its result. */
 final class ChaosRuns {
 
     private static final long SEED = Long.getLong("hereabouts.chaos.seed", 10);
