@@ -60,7 +60,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         this.table = table;
     }
 
-    /** Starts applying changes of the devices file. Must be called before the runtime starts. */
+    /** Starts applying changes of the devices file. Must be called before the edge starts. */
     public void follow(SubscriptionService service) {
         devices.onChange(() -> loop.execute(() -> table.forEach(this::check)));
         loop.every(EdgeLoop.TICK, () -> {

@@ -146,14 +146,6 @@ final class Interests {
         }
     }
 
-    /** Removes a waiter without releasing the interest. */
-    void stopWaiting(Interest interest, @Nullable Waiter waiter) {
-        State state = states.get(interest);
-        if (state != null) {
-            state.waiters.remove(waiter);
-        }
-    }
-
     /** Removes a holder and its waiter. The interest is withdrawn when its last holder is removed. */
     void release(Interest interest, @Nullable Waiter waiter) {
         State state = states.get(interest);
