@@ -107,8 +107,12 @@ final class RetainedDeliveries {
                 requests.put(subscription.key(), new RetainedRequest(subscription, replaced != null));
             }
         }
+        long liveCountAtLookup = liveCount;
         Function<RetainedLookup.Snapshot, RetainedSource.Matches> sender = snapshot -> new RetainedSender(
-                subscriptions, outboxes, loop, served -> start(requests.remove(served.key()), snapshot));
+                subscriptions,
+                outboxes,
+                loop,
+                served -> start(requests.remove(served.key()), snapshot, liveCountAtLookup));
         if (requests.isEmpty()) {
             return CompletableFuture.completedFuture(sender.apply(RetainedLookup.Snapshot.EMPTY));
         }
@@ -119,7 +123,8 @@ final class RetainedDeliveries {
         return matches;
     }
 
-    private List<Retained> start(@Nullable RetainedRequest request, RetainedLookup.Snapshot snapshot) {
+    private List<Retained> start(
+            @Nullable RetainedRequest request, RetainedLookup.Snapshot snapshot, long liveCountAtLookup) {
         if (request == null) {
             return List.of();
         }
@@ -130,7 +135,18 @@ final class RetainedDeliveries {
             lastSkipped = skipped;
         }
         starts.put(request.subscription.key(), new Start(request, liveCount, skipped));
-        return matches;
+        if (!request.replaces || liveCount == liveCountAtLookup) {
+            return matches;
+        }
+        // The replaced subscription was served during the lookup, and may have got a newer message than the snapshot
+        // has.
+        long handle = request.subscription.neighborhood().handle();
+        return matches.stream()
+                .filter(retained -> {
+                    SourcePosition last = live.lastPosition(retained.key(), handle, liveCountAtLookup);
+                    return last == null || !retained.position().isBefore(last);
+                })
+                .toList();
     }
 
     /** See {@link DeliveryInterceptor#restrict}. */

@@ -47,7 +47,8 @@ final class RetainedTable {
     public Change put(Retained next) {
         RetainedKey key = next.key();
         Change change = compare(key, next.version());
-        if (change == Change.APPLIED) {
+        // A record that was written again replaces its original, because compaction removes the earlier offset.
+        if (change == Change.APPLIED || (change == Change.SAME && all.containsKey(key))) {
             removeTombstone(key);
             // The value is replaced atomically, so that a concurrent publisher is not charged for a new key.
             Retained before = all.put(key, next);

@@ -337,4 +337,20 @@ class RetainedDeliveriesTest {
                 .map(each -> each.message().publication().getPublicationId())
                 .toList();
     }
+
+    @Test
+    void shouldNotSendARetainedMessageAfterANewerOneThatCameDuringARepeatedSubscribe() {
+        Subscription subscription = subscribe(subscription("s", HERE, 1, 0));
+        snapshot = List.of(retained);
+
+        var matches = deliveries.lookUp(List.of(subscription));
+        live(11, HERE);
+        runLoop();
+        matches.join().served(subscription);
+        var sent = matches.join().send();
+        runLoop();
+
+        assertThat(sent).isDone();
+        assertThat(clients()).isEmpty();
+    }
 }
