@@ -635,7 +635,7 @@ public final class Outbox {
      * loss, or locations that the stored event state lacks.
      */
     public boolean isLagging() {
-        Copy oldest = window.size() > 0 ? window.copies().iterator().next() : waiting.peek();
+        Copy oldest = oldest();
         return isCatchingUp() || detectsEvents() || lost > 0 || (oldest != null && oldest.round != outboxes.round);
     }
 
@@ -661,6 +661,16 @@ public final class Outbox {
                         waiting.pages().stream().mapToLong(page -> page.needs().getOrDefault(topic, Long.MAX_VALUE)))
                 .min()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    /** Whether a restored session is still catching up, or still has copies from before it had caught up. */
+    public boolean hasRestoredBacklog() {
+        Copy oldest = oldest();
+        return isCatchingUp() || (progress.restored != null && oldest != null && oldest.round == Copy.RESTORED);
+    }
+
+    private @Nullable Copy oldest() {
+        return window.size() > 0 ? window.copies().iterator().next() : waiting.peek();
     }
 
     void countLoss() {

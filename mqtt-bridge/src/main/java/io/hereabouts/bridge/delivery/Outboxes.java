@@ -14,9 +14,7 @@ import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +26,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,9 +61,6 @@ public final class Outboxes {
         CompletableFuture<Void> reassign(Recipient left, Message message, Consumer<Recipient> here, long now);
     }
 
-    /** A page of an ended session that has copies for other members of shared subscriptions. */
-    private record OrphanedPage(String client, Page page) {}
-
     final StackSettings.Edge limits;
     final int maxInFlight;
     final int maxMessages;
@@ -81,15 +75,12 @@ public final class Outboxes {
     int round;
 
     private final MessageLoader loader;
-    private final Reassigner shared;
     private final Map<String, Outbox> byClient = new HashMap<>();
     final Set<String> needingCursor = new HashSet<>();
     private final List<Outbox> unflushed = new ArrayList<>();
-    private final Deque<Copy> orphans = new ArrayDeque<>();
-    private final Deque<OrphanedPage> orphanedPages = new ArrayDeque<>();
+    private final OrphanedCopies orphans;
     private final LastDrops drops = new LastDrops();
     private final DropLog log = new DropLog();
-    private boolean reassigning;
 
     public Outboxes(
             EdgeConfig config,
@@ -109,7 +100,7 @@ public final class Outboxes {
         this.payloads = new SharedBudget(limits.bufferBytes());
         this.queues = new SharedBudget(limits.bufferBytes());
         this.loader = new MessageLoader(logs);
-        this.shared = shared;
+        this.orphans = new OrphanedCopies(this, shared);
     }
 
     boolean discardsOldest() {
@@ -214,10 +205,9 @@ public final class Outboxes {
     /** See {@link DeliveryDispatcher#remove}. */
     Runnable remove(Outbox outbox) {
         forget(outbox);
-        String client = outbox.client;
         List<Page> pages = outbox.clear(sent -> {});
         pages.removeIf(page -> !page.hasSharedCopies());
-        return () -> orphan(client, pages);
+        return () -> orphans.add(pages);
     }
 
     /**
@@ -235,8 +225,7 @@ public final class Outboxes {
                 outbox.client, 1, pages.stream().mapToInt(Page::unsharedQos1).sum());
         droppedAtEnd(
                 outbox.client, 2, pages.stream().mapToInt(Page::unsharedQos2).sum());
-        pages.removeIf(page -> !page.hasSharedCopies());
-        orphan(outbox.client, pages);
+        orphans.add(pages);
     }
 
     private void forget(Outbox outbox) {
@@ -252,80 +241,17 @@ public final class Outboxes {
         }
     }
 
-    /** Whether a copy waits for another member. Decodes the next page when it is needed. */
-    private boolean hasOrphan() {
-        if (orphans.isEmpty() && !orphanedPages.isEmpty()) {
-            OrphanedPage next = orphanedPages.remove();
-            queues.add(null, -next.page.framed().length);
-            next.page.copies(next.client).stream()
-                    .filter(copy -> copy.recipient.group() != null)
-                    .forEach(this::orphan);
-        }
-        return !orphans.isEmpty();
-    }
-
-    private void orphan(String client, List<Page> pages) {
-        for (Page page : pages) {
-            orphanedPages.add(new OrphanedPage(client, page));
-            queues.add(null, page.framed().length);
-        }
-        reassign();
-    }
-
-    private void orphan(Copy copy) {
-        orphans.add(copy);
-        queues.add(null, CopyQueue.COPY_BYTES);
-    }
-
-    /** Passes orphaned copies to other members. Their payloads have to be loaded, so only one batch is under way. */
-    private void reassign() {
-        if (reassigning || !hasOrphan()) {
-            return;
-        }
-        reassigning = true;
-        List<Copy> next = new ArrayList<>();
-        for (long bytes = 0;
-                hasOrphan() && bytes < (4L << 20);
-                bytes += next.get(next.size() - 1).ref.loadedBytes()) {
-            next.add(orphans.remove());
-            queues.add(null, -CopyQueue.COPY_BYTES);
-        }
-        List<CompletableFuture<Void>> passed = new ArrayList<>();
-        load(
-                next,
-                (copy, message) -> message.ifPresentOrElse(
-                        found -> passed.add(reassign(copy, found, clock.millis())),
-                        () -> metrics.dropped(DropReason.RETENTION, copy.recipient.qos())),
-                () -> {
-                    flush();
-                    EdgeLoop.watch(CompletableFuture.allOf(passed.toArray(CompletableFuture<?>[]::new))
-                            .handle((done, failure) -> {
-                                reassigning = false;
-                                reassign();
-                                return null;
-                            }));
-                });
-    }
-
-    private CompletableFuture<Void> reassign(Copy copy, Message message, long now) {
-        return shared.reassign(copy.recipient, message, member -> offer(member, copy.ref, message, now), now);
-    }
-
     /** The lowest offset of a Kafka topic that is needed by a copy which no cursor lists. Linear in the sessions. */
     long lowestUnstoredOffsetIn(String topic) {
-        return LongStream.concat(
-                        byClient.values().stream()
-                                .filter(outbox -> outbox.isTransient() && !outbox.isEmpty())
-                                .mapToLong(outbox -> outbox.lowestOffsetIn(topic)),
-                        orphanedPages.stream()
-                                .mapToLong(each -> each.page.needs().getOrDefault(topic, Long.MAX_VALUE)))
+        return byClient.values().stream()
+                .filter(outbox -> outbox.isTransient() && !outbox.isEmpty())
+                .mapToLong(outbox -> outbox.lowestOffsetIn(topic))
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Whether copies of ended sessions are on their way to other members. */
-    public boolean isReassigning() {
-        return reassigning;
+    public OrphanedCopies orphans() {
+        return orphans;
     }
 
     /** Loads the messages of the copies and passes them on in order. A message is empty if the log no longer has it. */
@@ -356,8 +282,7 @@ public final class Outboxes {
     void dropped(Copy copy, DropReason reason) {
         if (reason == DropReason.OUTSIDE_GEOFENCE && copy.recipient.group() != null) {
             // Another member may be inside the geofence.
-            orphan(copy);
-            reassign();
+            orphans.add(List.of(Page.of(List.of(copy))));
         } else {
             dropped(copy.recipient.client(), copy.recipient.qos(), reason);
         }

@@ -350,7 +350,9 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
 
     @Override
     public boolean isVacant() {
-        return claims.isEmpty() && lifecycle.held.isEmpty();
+        return claims.isEmpty()
+                && lifecycle.held.isEmpty()
+                && deliveries.outboxes().orphans().isEmpty();
     }
 
     /** Refuses new connections, and ends each open connection once its PUBLISH packets are acknowledged. */
@@ -380,7 +382,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
     /** Whether all connections have ended, and Kafka has their due wills and their QoS 2 publications. */
     boolean isDrained() {
         return connections().isEmpty()
-                && !deliveries.outboxes().isReassigning()
+                && deliveries.outboxes().orphans().isEmpty()
                 && claims.values().stream()
                         .allMatch(own -> lifecycle.isSettled(own)
                                 && (own.session != null || own.state().isOwned()));

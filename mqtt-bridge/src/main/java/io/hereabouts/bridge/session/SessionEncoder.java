@@ -95,8 +95,8 @@ final class SessionEncoder {
         WrittenSession written = own.written;
         Map<String, Object> parts = new LinkedHashMap<>();
         wills.of(own.client).forEach(will -> parts.put(will.part(), will));
-        // A session that is catching up needs a cursor, so that its old edge keeps the session's interests.
-        boolean hasQueue = session != null && (session.isPersistent() || session.outbox.isCatchingUp());
+        // The cursor also makes the session's old edge keep its interests and its deliveries.
+        boolean hasQueue = session != null && (session.isPersistent() || session.outbox.hasRestoredBacklog());
         boolean hasCursor = hasQueue || !parts.isEmpty();
         boolean hadCursor = written.cursor != Cursor.NONE;
         written.cursor = hasCursor ? Cursor.WILLS_ONLY : Cursor.NONE;

@@ -7,6 +7,8 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
+import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
@@ -242,8 +244,10 @@ final class SessionWriter {
             dirty.remove(own);
             write(own, own.session != null && own.session.outbox.isLagging());
         }
+        storeOrphanedPages();
         boolean isComplete = dirty.isEmpty();
         if (isComplete) {
+            deleteOrphanedPages();
             advance(endsRound);
         }
         if (endsRound) {
@@ -264,6 +268,37 @@ final class SessionWriter {
         entries = new ArrayList<>();
         waiters = new ArrayList<>();
         bytes = 0;
+    }
+
+    /**
+     * Stores each new page of {@link OrphanedCopies} as a session that has expired. After a crash, the edge that
+     * recovers or adopts that session ends it, which passes its copies on. The records go before those that delete the
+     * session from which the copies came.
+     */
+    private void storeOrphanedPages() {
+        List<SessionLog.Entry> records = new ArrayList<>();
+        deliveries.outboxes().orphans().takeUnstored(peers.self()).forEach((number, queue) -> {
+            byte[] claim = Framing.encode(new SessionClaim(peers.self().value(), null, false, null));
+            byte[] cursor = Framing.encode(new SessionCursor(0L, 0L, "", false, List.of(), null, queue, null));
+            // Kafka would refuse the page of a session that was too large to be stored.
+            if (cursor.length <= TopicCatalogue.MAX_SESSION_RECORD_BYTES) {
+                records.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CLAIM), claim));
+                records.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CURSOR), cursor));
+            }
+        });
+        entries.addAll(0, records);
+    }
+
+    /** The tombstones must follow the cursors of the members that have taken the copies. */
+    private void deleteOrphanedPages() {
+        for (long number : deliveries.outboxes().orphans().takeFinished()) {
+            entries.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CURSOR), null));
+            entries.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CLAIM), null));
+        }
+    }
+
+    private SessionKey orphanedPageKey(long number, String part) {
+        return new SessionKey("$orphaned/" + run + "/" + number, run, part);
     }
 
     private void beginRound() {

@@ -27,11 +27,6 @@ import org.jspecify.annotations.Nullable;
 public record ClientWill(
         String key, Publication publication, long delaySeconds, long bytes, @Nullable StoredAdmission admission) {
 
-    /** Creates a will without an admission. */
-    public ClientWill(String key, Publication publication, long delaySeconds, long bytes) {
-        this(key, publication, delaySeconds, bytes, null);
-    }
-
     /** The user who is charged for the will; null without a security file. */
     public @Nullable String user() {
         return admission == null ? null : admission.getUser();
@@ -56,7 +51,8 @@ public record ClientWill(
                     will.getKey(),
                     publication,
                     will.getDelay(),
-                    will.getPublication().remaining()));
+                    will.getPublication().remaining(),
+                    null));
         } catch (UndecodableException e) {
             return Optional.empty();
         }

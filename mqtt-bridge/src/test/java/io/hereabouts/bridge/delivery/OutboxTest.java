@@ -322,12 +322,12 @@ class OutboxTest {
         assertThat(edge.outboxes().takeClientsNeedingCursor()).containsExactly("c");
 
         edge.outboxes().end(outbox);
-        assertThat(edge.outboxes().isReassigning()).isTrue();
+        assertThat(edge.outboxes().orphans().isEmpty()).isFalse();
         edge.log.answer();
 
         assertThat(edge.reassigned).containsExactly("1 sent", "2 waiting");
         assertThat(edge.dropped(DropReason.SESSION_ENDED)).isEqualTo(2);
-        assertThat(edge.outboxes().isReassigning()).isFalse();
+        assertThat(edge.outboxes().orphans().isEmpty()).isTrue();
         assertThat(edge.outboxes().bufferedBytes()).isZero();
     }
 

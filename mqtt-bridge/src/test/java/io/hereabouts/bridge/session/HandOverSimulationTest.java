@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clients move among three edges while these crash, freeze and stop, and while the router fails over. One seed decides
@@ -144,6 +146,101 @@ class HandOverSimulationTest {
             }
         }
         assertNothingIsLeftBehind();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300, 1_000})
+    void shouldPassTheSharedQueueOfAnEndedSessionOnAlthoughItsEdgeCrashes(int stepsUntilCrash) {
+        start(stepsUntilCrash);
+        clients.clear();
+        SimulatedClient leaving = connectAndSubscribe(new SimulatedClient("leaving", kafka, random), "$share/g/topic");
+        queueWhileOffline(leaving, 3_000);
+        SimulatedClient staying = connectAndSubscribe(new SimulatedClient("staying", kafka, random), "$share/g/topic");
+
+        edges.get(0).sessions.disconnect(leaving.id, true, "");
+        runUntil(() -> stored().session(leaving.id, "")
+                .map(each -> each.cursor().getQueue())
+                .isEmpty());
+        IntStream.range(0, stepsUntilCrash).forEach(i -> step());
+        edges.get(0).dead = true;
+        restart(0);
+        staying.connect(edges.get(0));
+        clients.remove(leaving);
+        settle();
+
+        assertThat(Set.copyOf(staying.received).size()).isEqualTo(3_000);
+        assertThat(stored().clients()).containsExactly(staying.id);
+    }
+
+    @Test
+    void shouldKeepTheQueueOfASessionThatIsResumedElsewhereWithoutExpiry() {
+        start(1);
+        clients.clear();
+        Iterator<Long> expiries = List.of(3_600L, 0L).iterator();
+        SimulatedClient slow = connectAndSubscribe(
+                new SimulatedClient(
+                        "slow", kafka, random, () -> SimulatedClient.request("slow", false, expiries.next(), null)),
+                "#");
+        queueWhileOffline(slow, 10_000);
+
+        // The client reads nothing while its old edge deletes unneeded deliveries twice.
+        slow.connect(edges.get(1));
+        clients.set(0, new SimulatedClient("idle", kafka, random));
+        runFor(200_000);
+        clients.set(0, slow);
+        settle();
+
+        assertThat(slow.received.size()).isEqualTo(10_000);
+        assertThat(stored().lowestNeeded("east")).isEmpty();
+    }
+
+    @Test
+    void shouldKeepASessionWhenAConnectionWithoutExpiryEndsBeforeItsConnack() {
+        start(1);
+        clients.clear();
+        Iterator<Long> expiries = List.of(3_600L, 0L, 3_600L).iterator();
+        SimulatedClient client = connectAndSubscribe(
+                new SimulatedClient(
+                        "c", kafka, random, () -> SimulatedClient.request("c", false, expiries.next(), null)),
+                "#");
+        queueWhileOffline(client, 10);
+
+        client.connect(edges.get(0));
+        Objects.requireNonNull(client.connection).close();
+        client.leave();
+        runFor(3_000);
+        settle();
+
+        assertThat(client.received).hasSize(10);
+    }
+
+    private SimulatedClient connectAndSubscribe(SimulatedClient client, String topicFilter) {
+        clients.add(client);
+        client.subscribe(topicFilter);
+        client.connect(edges.get(0));
+        runUntil(client::isIdle);
+        return client;
+    }
+
+    private void queueWhileOffline(SimulatedClient client, int publications) {
+        Objects.requireNonNull(client.connection).close();
+        client.leave();
+        runFor(1_000);
+        for (int i = 0; i < publications; i++) {
+            kafka.publish(1, "topic", 1, "id", String.valueOf(i));
+        }
+        runFor(10_000);
+    }
+
+    private void runFor(long millis) {
+        long end = kafka.now + millis;
+        runUntil(() -> kafka.now >= end);
+    }
+
+    private StoredSessions stored() {
+        StoredSessions registry = new StoredSessions();
+        kafka.sessions.forEach(registry::apply);
+        return registry;
     }
 
     /** Edges stay away long enough for adoptions. No edge freezes while it publishes a will: Kafka cannot fence that. */
@@ -315,8 +412,7 @@ class HandOverSimulationTest {
     }
 
     private void assertNothingIsLeftBehind() {
-        StoredSessions registry = new StoredSessions();
-        kafka.sessions.forEach(registry::apply);
+        StoredSessions registry = stored();
         Set<Interest> needed = new HashSet<>();
         for (SimulatedClient client : clients) {
             EdgeId edge = Objects.requireNonNull(client.connection).edge.id;

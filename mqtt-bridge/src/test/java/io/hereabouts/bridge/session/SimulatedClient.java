@@ -80,7 +80,7 @@ final class SimulatedClient {
         Publication will = TestPublications.publication(topic, id + "#" + random.nextLong(), 1, "")
                 .setPublisher(id)
                 .build();
-        return new ClientWill("entity/0", will, delaySeconds, 0);
+        return new ClientWill("entity/0", will, delaySeconds, 0, null);
     }
 
     boolean isOnline() {

@@ -17,7 +17,7 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
-import io.hereabouts.bridge.shared.WithoutGroups;
+import io.hereabouts.bridge.shared.WithoutRerouting;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
@@ -83,7 +83,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
         sessionsRead = kafka.sessions.size();
         ClientAttributes table = new ClientAttributes(new ClientLocations(Optional.empty()));
         subscriptions = new Subscriptions(id, this, table, List.of(1), 2_000, random.nextLong() >>> 2);
-        SharedSubscriptions shared = WithoutGroups.of(peers, subscriptions, table, this, metrics);
+        SharedSubscriptions shared = WithoutRerouting.of(peers, subscriptions, table, this, metrics);
         long end = kafka.log(id.value()).records.size();
         LogPosition start = peers.checkpoint(id.value())
                 .map(last -> LogPosition.read(id, last))

@@ -3,7 +3,6 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
-import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.record.DeliveryBytes;
@@ -124,7 +123,12 @@ final class SimulatedKafka implements InstantSource {
 
     private void route(int partition, int offset) {
         Publication publication = publications.get(partition).get(offset);
-        long[] handles = {NeighborhoodId.EVERYWHERE.handle()};
+        long[] handles = interests.stream()
+                .mapToLong(each -> each.isShared()
+                        ? each.group().handle()
+                        : each.neighborhood().handle())
+                .distinct()
+                .toArray();
         interests.stream()
                 .filter(interest -> interest.topicFilter().matches(publication.getTopic()))
                 .map(Interest::edge)
@@ -132,7 +136,8 @@ final class SimulatedKafka implements InstantSource {
                 .forEach(edge -> deliver(
                         edge,
                         "entity/" + partition,
-                        DeliveryBytes.encode(1, partition, 0, offset, handles, 1, Framing.encode(publication))));
+                        DeliveryBytes.encode(
+                                1, partition, 0, offset, handles, handles.length, Framing.encode(publication))));
     }
 
     private void deliver(EdgeId edge, String key, byte[] value) {

@@ -68,7 +68,7 @@ class WillsTest implements Wills.Owner {
     }
 
     private static ClientWill will(String id, long delaySeconds) {
-        return new ClientWill("x", ScriptedLog.publication(id, 1, 0), delaySeconds, 40L << 20);
+        return new ClientWill("x", ScriptedLog.publication(id, 1, 0), delaySeconds, 40L << 20, null);
     }
 
     @Test

@@ -9,10 +9,10 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import java.time.InstantSource;
 
-/** The shared subscriptions of an edge at which nobody shares one. */
-public final class WithoutGroups {
+/** The shared subscriptions of an edge that has all members of their groups. */
+public final class WithoutRerouting {
 
-    private WithoutGroups() {}
+    private WithoutRerouting() {}
 
     public static SharedSubscriptions of(
             Peers peers, Subscriptions subscriptions, ClientAttributes table, DeliveryLog logs, EdgeMetrics metrics) {
@@ -27,6 +27,6 @@ public final class WithoutGroups {
                 metrics,
                 rerouter,
                 failovers,
-                0);
+                Long.MAX_VALUE);
     }
 }

@@ -1,0 +1,129 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.mqtt.DropReason;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Passes copies of shared subscriptions to other members of their groups, because the chosen member's session has ended
+ * or cannot take them. The copies arrive in pages. The edge stores each page until all of its copies are passed on, so
+ * that a crash loses none. Has no I/O. Owned by the edge loop.
+ */
+public final class OrphanedCopies {
+
+    /** The payloads have to be loaded, so only one batch of about this size is under way. */
+    private static final long BATCH_BYTES = 4L << 20;
+
+    /** @param number counts the pages of this run of the edge */
+    private record NumberedPage(long number, Page page) {}
+
+    private final Outboxes outboxes;
+    private final Outboxes.Reassigner members;
+    private final Deque<NumberedPage> pages = new ArrayDeque<>();
+
+    /** The remaining shared copies of the first page, once that page is decoded. */
+    private final Deque<Copy> decoded = new ArrayDeque<>();
+
+    private final List<NumberedPage> unstored = new ArrayList<>();
+    private final List<Long> finished = new ArrayList<>();
+    private long lastNumber;
+    private boolean passing;
+
+    OrphanedCopies(Outboxes outboxes, Outboxes.Reassigner members) {
+        this.outboxes = outboxes;
+        this.members = members;
+    }
+
+    /** Takes over the shared copies in these pages, and ignores the other copies. */
+    void add(List<Page> added) {
+        for (Page page : added) {
+            if (page.hasSharedCopies()) {
+                pages.add(new NumberedPage(++lastNumber, page));
+                unstored.add(pages.getLast());
+                outboxes.queues.add(null, page.framed().length);
+            }
+        }
+        passNextBatch();
+    }
+
+    private void passNextBatch() {
+        if (passing || pages.isEmpty()) {
+            return;
+        }
+        passing = true;
+        List<Copy> batch = new ArrayList<>();
+        List<Long> emptiedPages = new ArrayList<>();
+        long bytes = 0;
+        while (!pages.isEmpty() && bytes < BATCH_BYTES) {
+            Page page = pages.element().page();
+            if (decoded.isEmpty()) {
+                page.copies("").stream()
+                        .filter(copy -> copy.recipient.group() != null)
+                        .forEach(decoded::add);
+            }
+            bytes += decoded.element().ref.loadedBytes();
+            batch.add(decoded.remove());
+            if (decoded.isEmpty()) {
+                emptiedPages.add(pages.remove().number());
+                outboxes.queues.add(null, -page.framed().length);
+            }
+        }
+        List<CompletableFuture<Void>> passed = new ArrayList<>();
+        outboxes.load(batch, (copy, message) -> passed.add(pass(copy, message)), () -> {
+            outboxes.flush();
+            EdgeLoop.watch(CompletableFuture.allOf(passed.toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> {
+                        finished.addAll(emptiedPages);
+                        passing = false;
+                        passNextBatch();
+                    }));
+        });
+    }
+
+    private CompletableFuture<Void> pass(Copy copy, Optional<Message> loaded) {
+        if (loaded.isEmpty()) {
+            outboxes.metrics.dropped(DropReason.RETENTION, copy.recipient.qos());
+            return CompletableFuture.completedFuture(null);
+        }
+        long now = outboxes.clock.millis();
+        Message message = loaded.get();
+        return members.reassign(copy.recipient, message, member -> outboxes.offer(member, copy.ref, message, now), now);
+    }
+
+    /** Whether all copies have been passed on. */
+    public boolean isEmpty() {
+        return !passing;
+    }
+
+    /** Returns the pages that were added since the last call, by their numbers, each as the queue of a session. */
+    public Map<Long, StoredQueue> takeUnstored(EdgeId edge) {
+        Map<Long, StoredQueue> queues = new LinkedHashMap<>();
+        for (NumberedPage each : unstored) {
+            queues.put(
+                    each.number(),
+                    StoredQueue.newBuilder(StoredOutbox.emptyAt(edge, 0))
+                            .setFront(ByteBuffer.wrap(each.page().framed()))
+                            .setNeeds(each.page().needs())
+                            .build());
+        }
+        unstored.clear();
+        return queues;
+    }
+
+    /** Returns the numbers of the pages whose last copy was passed on since the last call. */
+    public List<Long> takeFinished() {
+        List<Long> numbers = List.copyOf(finished);
+        finished.clear();
+        return numbers;
+    }
+}
