@@ -12,6 +12,8 @@
   <logger name="org.apache.kafka" level="ERROR"/>
   <logger name="kafka" level="ERROR"/>
   <logger name="com.hivemq" level="ERROR"/>
+  <!-- Reports whether a renewed TLS certificate could be loaded. -->
+  <logger name="com.hivemq.security.ssl.SslContextStore" level="INFO"/>
   <!-- would warn about each connection of an outage that is logged once -->
   <logger name="com.zaxxer.hikari" level="ERROR"/>
   <root level="WARN">

@@ -6,6 +6,7 @@ import com.google.common.primitives.ImmutableIntArray;
 import com.hivemq.codec.encoder.mqtt5.Mqtt5PayloadFormatIndicator;
 import com.hivemq.configuration.entity.mqtt.MqttConfigurationDefaults;
 import com.hivemq.mqtt.message.MessageWithID;
+import com.hivemq.mqtt.message.ProtocolVersion;
 import com.hivemq.mqtt.message.QoS;
 import com.hivemq.mqtt.message.connect.CONNECT;
 import com.hivemq.mqtt.message.connect.MqttWillPublish;
@@ -69,18 +70,20 @@ final class Packets {
                 Optional.ofNullable(connect.getUsername()),
                 Optional.ofNullable(connect.getPassword()),
                 Optional.ofNullable(connect.getAuthMethod()),
-                Optional.ofNullable(connect.getWillPublish()).map(Packets::decode),
+                Optional.ofNullable(connect.getWillPublish())
+                        .map(will -> decode(will, connect.getProtocolVersion() == ProtocolVersion.MQTTv5)),
                 decode(connect.getUserProperties()));
     }
 
-    private static ConnectPacket.Will decode(MqttWillPublish will) {
+    private static ConnectPacket.Will decode(MqttWillPublish will, boolean isMqtt5) {
+        // HiveMQ fills in two properties for a will of MQTT 3, which the client has not sent.
         var message = new ApplicationMessage(
                 will.getTopic(),
                 will.getQos().getQosNumber(),
                 will.isRetain(),
                 payload(will.getPayload()),
-                expiry(will.getMessageExpiryInterval()),
-                format(will.getPayloadFormatIndicator()),
+                isMqtt5 ? expiry(will.getMessageExpiryInterval()) : null,
+                isMqtt5 ? format(will.getPayloadFormatIndicator()) : null,
                 will.getContentType(),
                 will.getResponseTopic(),
                 wrap(will.getCorrelationData()),
