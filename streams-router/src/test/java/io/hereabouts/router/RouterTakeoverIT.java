@@ -127,9 +127,10 @@ class RouterTakeoverIT {
                     Keys.owner(),
                     Framing.encode(Owner.newBuilder().setOwner("late").build()));
 
-            // as an edge does, which asks again until it is answered
+            // An edge asks again until it is answered. Each answer may arrive only after the next request.
+            Map<Integer, Long> asked = resolver.interest(centre, "b", "e1");
             await().atMost(START).until(() -> {
-                Map<Integer, Long> asked = resolver.interest(centre, "b", "e1");
+                resolver.interest(centre, "b", "e1");
                 edge.poll(Duration.ofMillis(500));
                 return edge.log().hasApplied(asked);
             });
