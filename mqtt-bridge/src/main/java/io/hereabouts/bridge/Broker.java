@@ -94,7 +94,6 @@ public final class Broker {
                 List.of(authorizer, statuses, named),
                 storeDown);
         this.subscribing = new SubscriptionService(
-                lifecycle,
                 config,
                 loop,
                 metrics,

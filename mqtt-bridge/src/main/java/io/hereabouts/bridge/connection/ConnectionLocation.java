@@ -37,7 +37,6 @@ final class ConnectionLocation {
     // The following fields are guarded by this object's monitor.
     private @Nullable LastLocation last;
     private @Nullable CompletableFuture<Void> scheduled;
-    private boolean durable;
 
     /** Begins with the location in the CONNECT, or else that of the session. Must be called on the edge loop. */
     ConnectionLocation(
@@ -59,7 +58,7 @@ final class ConnectionLocation {
             last = LastLocation.after(last, reported, clock.millis());
         }
         if (last != null) {
-            var unused = subscriptions.move(client.id(), client.connection(), last, false);
+            var unused = subscriptions.move(client.id(), client.connection(), last);
         }
     }
 
@@ -69,13 +68,12 @@ final class ConnectionLocation {
     }
 
     /** Takes the payload of a PUBLISH to {@link #TOPIC}; see {@link #move}. */
-    CompletableFuture<Void> report(String payload, OptionalLong eventTime, boolean acknowledged)
-            throws RefusedException {
+    CompletableFuture<Void> report(String payload, OptionalLong eventTime) throws RefusedException {
         client.checkMayReportLocation();
         try {
             return GeofenceCodec.readReport(payload)
                     .map(report -> move(
-                            report.location() == null ? null : report.location().dated(eventTime), acknowledged))
+                            report.location() == null ? null : report.location().dated(eventTime)))
                     .orElse(DONE);
         } catch (IllegalArgumentException e) {
             throw new RefusedException(Reason.LOCATION, TOPIC + ": " + e.getMessage());
@@ -83,9 +81,8 @@ final class ConnectionLocation {
     }
 
     /** See {@link SubscriptionService#move}. */
-    synchronized CompletableFuture<Void> move(@Nullable ReportedLocation to, boolean stores) {
+    synchronized CompletableFuture<Void> move(@Nullable ReportedLocation to) {
         last = to == null ? null : LastLocation.after(last, to, clock.millis());
-        durable |= stores;
         if (scheduled == null) {
             scheduled = loop.compose(this::apply);
         }
@@ -94,13 +91,10 @@ final class ConnectionLocation {
 
     private CompletableFuture<Void> apply() {
         LastLocation next;
-        boolean stores;
         synchronized (this) {
             next = last;
-            stores = durable;
-            durable = false;
             scheduled = null;
         }
-        return subscriptions.move(client.id(), client.connection(), next, stores);
+        return subscriptions.move(client.id(), client.connection(), next);
     }
 }

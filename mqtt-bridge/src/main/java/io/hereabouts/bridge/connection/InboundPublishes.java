@@ -89,7 +89,7 @@ final class InboundPublishes implements PublishIntake {
         if (own.location() == null || !authorized.isAboutPublisher()) {
             return write(packetId, key, publication);
         }
-        CompletableFuture<Void> moved = location.move(own.location(), false);
+        CompletableFuture<Void> moved = location.move(own.location());
         return write(packetId, key, publication).thenCompose(stored -> moved);
     }
 
@@ -111,7 +111,7 @@ final class InboundPublishes implements PublishIntake {
         String report = message.payload().hasRemaining()
                 ? StandardCharsets.UTF_8.decode(message.payload().duplicate()).toString()
                 : message.properties().first(reader.names().location()).orElse("");
-        return location.report(report, Placement.eventTime(message.properties(), reader.names()), message.qos() > 0)
+        return location.report(report, Placement.eventTime(message.properties(), reader.names()))
                 .exceptionallyCompose(failure -> {
                     String text = "the client has moved, but its geofences are not active there yet";
                     refusals.count(client, "publish", Reason.NOT_ACTIVE.tag(), Reason.NOT_ACTIVE.code(), text);

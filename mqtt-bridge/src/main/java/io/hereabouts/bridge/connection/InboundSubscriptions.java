@@ -44,6 +44,10 @@ final class InboundSubscriptions implements SubscribeIntake {
     private final SubscriptionService subscriptions;
     private final StatusTopics statuses;
     private final Refusals refusals;
+    private final SubscriptionService.Subscriber subscriber;
+
+    /** Completes when the last SUBSCRIBE is parsed. One connection uses one parser at a time, which keeps the order. */
+    private CompletableFuture<Void> parsed = CompletableFuture.completedFuture(null);
 
     InboundSubscriptions(
             Client client,
@@ -62,6 +66,7 @@ final class InboundSubscriptions implements SubscribeIntake {
         this.subscriptions = subscriptions;
         this.statuses = statuses;
         this.refusals = refusals;
+        this.subscriber = subscriptions.subscriber(client.id(), client.connection());
     }
 
     @Override
@@ -69,12 +74,11 @@ final class InboundSubscriptions implements SubscribeIntake {
         if (disconnectIfTooLarge(packet.topicFilters(), packet.properties())) {
             return;
         }
-        var unused = CompletableFuture.runAsync(() -> activate(packet, suback), parsers)
-                .exceptionally(failure -> {
-                    LOG.error("Failed to process a SUBSCRIBE from client {}", client.id(), failure);
-                    disconnect("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
-                    return null;
-                });
+        parsed = parsed.thenRunAsync(() -> activate(packet, suback), parsers).exceptionally(failure -> {
+            LOG.error("Failed to process a SUBSCRIBE from client {}", client.id(), failure);
+            disconnect("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
+            return null;
+        });
     }
 
     private void activate(SubscribePacket packet, Consumer<SubscribePacket.Answer> suback) {
@@ -93,7 +97,7 @@ final class InboundSubscriptions implements SubscribeIntake {
                 refusals.count(client, "subscribe", refuse.tag(), refuse.code(), refuse.text());
             }
         }
-        subscriptions.subscribe(client.id(), client.connection(), wanted, verdicts -> {
+        subscriber.subscribe(wanted, verdicts -> {
             SubscribePacket.Answer answer = answer(decisions, verdicts.iterator(), statusOf(wanted));
             if (client.protocol().isMqtt3() && answer.codes().contains(ReasonCode.QUOTA_EXCEEDED)) {
                 // Many MQTT 3 clients ignore a failure in a SUBACK, but subscribe again when they reconnect.

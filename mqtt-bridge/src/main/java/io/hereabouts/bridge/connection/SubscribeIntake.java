@@ -5,9 +5,9 @@ import io.hereabouts.bridge.packet.UnsubscribePacket;
 import java.util.function.Consumer;
 
 /**
- * Processes the SUBSCRIBE and UNSUBSCRIBE packets of one connection, one packet at a time. Called on the connection's
- * event loop, so no method may block. Each method passes one answer to its callback, on any thread, or else disconnects
- * the client.
+ * Processes the SUBSCRIBE and UNSUBSCRIBE packets of one connection. Several packets may be unanswered, but only of one
+ * of the two types. Called on the connection's event loop, so no method may block. Each method passes one answer to its
+ * callback, on any thread, or else disconnects the client.
  */
 public interface SubscribeIntake {
 

@@ -8,18 +8,22 @@ import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.mqtt.DropReason;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,35 +32,35 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A session that has moved here first follows the deliveries of its old edge, which keeps the session's interests.
  * Once these interests are also active here, the old log is {@linkplain DeliveryLog#cut cut}: every later publication
- * is in this edge's log too. The session continues in this edge's log, and its watermarks remove the duplicates. Has no
- * I/O. Owned by the edge loop.
+ * is in this edge's log too. The session continues in this edge's log, and its watermarks remove the duplicates.
+ *
+ * <p>Sessions at the same offset form a {@link Cohort}. A sweep begins at the lowest cohort of a log, and absorbs each
+ * cohort that it reaches. A session that arrives behind a sweep waits for the next one. Every other read is for the
+ * leading cohort, so newcomers do not hold up the sessions that are nearly done. Has no I/O. Owned by the edge loop.
  */
 final class CatchUp {
 
-    private static final long NOT_ASKED = Long.MAX_VALUE;
-    private static final long ASKED = Long.MAX_VALUE - 1;
     private static final int MAX_RECENT = 10_000;
 
-    private static final class Reader {
-        final Outbox outbox;
-
-        /** An offset of this edge's log from before the session's interests were active here. */
-        final long resumeAt;
-
-        long cut = NOT_ASKED;
-
-        Reader(Outbox outbox, long resumeAt) {
-            this.outbox = outbox;
-            this.resumeAt = resumeAt;
-        }
-    }
-
-    /** One pass over the log of an edge, for all sessions that follow it. */
+    /** The cohorts that follow the log of one edge. */
     private static final class Scan {
-        final Map<Outbox, Reader> readers = new LinkedHashMap<>();
-        AppliedPositions owners = new AppliedPositions();
-        long next;
+        final NavigableMap<Long, Cohort> cohorts = new TreeMap<>();
+        long sweepOffset = Long.MAX_VALUE;
         boolean reading;
+
+        /** Moves a cohort that is not in the map forward, and returns it merged with the cohorts that it has reached. */
+        Cohort moveTo(long offset, Cohort cohort) {
+            long from = cohort.offset;
+            cohort.offset = Math.max(from, offset);
+            Collection<Cohort> reached =
+                    cohorts.subMap(from, true, cohort.offset, true).values();
+            Cohort merged = cohort;
+            for (Cohort other : reached) {
+                merged = merged.merge(other);
+            }
+            reached.clear();
+            return merged;
+        }
     }
 
     private final EdgeId edge;
@@ -67,8 +71,13 @@ final class CatchUp {
     private final LongSupplier consumed;
     private final Map<EdgeId, Scan> scans = new LinkedHashMap<>();
 
-    /** The sessions that cannot read yet, because the areas of their {@code ENTITY} geofences may be unknown. */
-    private final Map<Outbox, Reader> unready = new LinkedHashMap<>();
+    /** For each session in another edge's log, an offset of this edge's log from before its interests were active here. */
+    private final Map<Outbox, Long> resumeAt = new HashMap<>();
+
+    /** The clients whose sessions are new, or whose areas or interests may have become ready. */
+    private final Deque<String> woken = new ArrayDeque<>();
+
+    private final Consumer<String> wake = woken::add;
 
     /**
      * The deliveries that the consumer has dispatched during a read of the edge's own log. Without them, a scan might
@@ -95,31 +104,48 @@ final class CatchUp {
     void add(Outbox outbox) {
         sessions.catchingUp(outbox.client, true);
         outbox.progress.resumedAt = outboxes.clock.millis();
-        unready.put(outbox, new Reader(outbox, consumed.getAsLong()));
+        if (!outbox.progress.edge.equals(edge)) {
+            resumeAt.put(outbox, consumed.getAsLong());
+        }
+        woken.add(outbox.client);
     }
 
-    private void follow(Reader reader) {
-        scans.computeIfAbsent(reader.outbox.progress.edge, of -> new Scan())
-                .readers
-                .put(reader.outbox, reader);
+    private void follow(Outbox outbox) {
+        scans.computeIfAbsent(outbox.progress.edge, of -> new Scan())
+                .cohorts
+                .computeIfAbsent(outbox.progress.offset, Cohort::new)
+                .add(outbox);
+    }
+
+    private void leaveCohort(Outbox outbox) {
+        Cohort cohort = outbox.progress.cohort;
+        if (cohort != null) {
+            cohort.remove(outbox);
+            if (cohort.members.isEmpty()) {
+                Objects.requireNonNull(scans.get(outbox.progress.edge)).cohorts.remove(cohort.offset);
+            }
+        }
     }
 
     void remove(Outbox outbox) {
-        Scan scan = scans.get(outbox.progress.edge);
-        if (unready.remove(outbox) != null || (scan != null && scan.readers.remove(outbox) != null)) {
-            sessions.catchingUp(outbox.client, false);
+        leaveCohort(outbox);
+        resumeAt.remove(outbox);
+        sessions.catchingUp(outbox.client, false);
+    }
+
+    /** Restarts the sessions in this edge's log at offset 0, because its Kafka topic was recreated. */
+    void rewind() {
+        Scan scan = scans.get(edge);
+        if (scan != null && !scan.cohorts.isEmpty()) {
+            Cohort all = scan.moveTo(Long.MAX_VALUE, new Cohort(0));
+            all.offset = 0;
+            scan.cohorts.put(0L, all);
         }
     }
 
     /** The lowest offset of this edge's log at which a session will go on after its cut. */
     long lowestNeeded() {
-        return Stream.concat(
-                        unready.values().stream(),
-                        scans.values().stream().flatMap(scan -> scan.readers.values().stream()))
-                .filter(reader -> !reader.outbox.progress.edge.equals(edge))
-                .mapToLong(reader -> reader.resumeAt)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        return resumeAt.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
     }
 
     /** Remembers a delivery that the edge's consumer has just dispatched. */
@@ -129,125 +155,135 @@ final class CatchUp {
         }
     }
 
-    /** Takes each session as far as it can go now. To be called periodically, and when interests have become active. */
+    /** Takes each session as far as it can go now. To be called periodically. */
     void advance() {
-        for (Reader reader : List.copyOf(unready.values())) {
-            if (subscriptions.table().ofClient(reader.outbox.client).stream().allMatch(subscriptions::isAreaKnown)) {
-                unready.remove(reader.outbox);
-                follow(reader);
+        while (!woken.isEmpty()) {
+            Outbox outbox = outboxes.of(woken.remove());
+            if (outbox != null && outbox.isCatchingUp()) {
+                prepare(outbox);
             }
         }
-        for (EdgeId other : List.copyOf(scans.keySet())) {
-            if (!other.equals(edge)) {
-                advance(other);
+        scans.values().removeIf(scan -> scan.cohorts.isEmpty() && !scan.reading);
+        new LinkedHashMap<>(scans).forEach((of, scan) -> {
+            if (!scan.cohorts.isEmpty() && scan.sweepOffset >= scan.cohorts.lastKey()) {
+                scan.sweepOffset = 0;
             }
-        }
-        advance(edge);
+            if (!scan.reading) {
+                readNext(of, scan, /* leading= */ true);
+            }
+        });
     }
 
-    private void advance(EdgeId of) {
-        Scan scan = scans.get(of);
-        if (scan == null || scan.reading) {
+    /** Lets a session read once the areas of its geofences are known, and asks for its cut once its interests are active. */
+    private void prepare(Outbox outbox) {
+        if (outbox.progress.cohort == null) {
+            if (!subscriptions.awaitAreasKnown(outbox.client, wake)) {
+                return;
+            }
+            follow(outbox);
+        }
+        if (!resumeAt.containsKey(outbox)) {
             return;
         }
-        scan.readers.values().removeIf(reader -> of.equals(edge) ? joinConsumer(reader.outbox) : passCut(reader));
-        if (scan.readers.isEmpty()) {
-            scans.remove(of);
-            return;
+        if (subscriptions.table().countOf(outbox.client) == 0) {
+            passCut(outbox);
+        } else if (subscriptions.awaitSettled(outbox.client, wake)) {
+            EdgeLoop.watch(logs.cut(outbox.progress.edge).thenAccept(cut -> {
+                if (resumeAt.containsKey(outbox)) {
+                    Cohort cohort = Objects.requireNonNull(outbox.progress.cohort);
+                    outbox.progress.cut = OptionalLong.of(cut);
+                    cohort.cuts.put(outbox, cut);
+                    cohort.cuts.takeDue(cohort.offset, this::passCut);
+                }
+            }));
         }
-        long from = scan.readers.keySet().stream()
-                .mapToLong(outbox -> outbox.progress.offset)
-                .min()
-                .orElseThrow();
+    }
+
+    /** Moves a session from its old edge's log to this edge's log. */
+    private void passCut(Outbox outbox) {
+        leaveCohort(outbox);
+        outbox.progress.edge = edge;
+        outbox.progress.offset = Objects.requireNonNull(resumeAt.remove(outbox));
+        outbox.progress.cut = OptionalLong.empty();
+        outbox.changed = true;
+        follow(outbox);
+    }
+
+    /** Reads one batch for the leading cohort or for the sweep, and goes on until neither has anything to read. */
+    private void readNext(EdgeId of, Scan scan, boolean leading) {
+        boolean isOwn = of.equals(edge);
         long consumedBefore = consumed.getAsLong();
+        if (isOwn) {
+            List.copyOf(scan.cohorts.tailMap(consumedBefore).values()).forEach(this::joinConsumer);
+        }
+        if (scan.cohorts.isEmpty()) {
+            return;
+        }
+        Long swept = leading ? null : scan.cohorts.ceilingKey(scan.sweepOffset);
+        long from = swept == null ? scan.cohorts.lastKey() : swept;
         scan.reading = true;
-        if (of.equals(edge)) {
+        if (isOwn) {
             recent = new ArrayList<>();
         }
         EdgeLoop.watch(logs.read(logs.of(of), from).thenAccept(batch -> {
             scan.reading = false;
-            apply(of, scan, from, batch);
-            if (of.equals(edge)) {
-                applyRecent(scan, consumedBefore);
+            apply(of, scan, from, batch, consumedBefore);
+            if (isOwn) {
+                recent = null;
+            }
+            if (swept != null) {
+                scan.sweepOffset = Math.max(from + 1, batch.next());
             }
             outboxes.flush();
-            if (batch.next() != from) {
-                advance(of);
+            Long nextSwept = scan.cohorts.ceilingKey(scan.sweepOffset);
+            if (batch.next() != from || (nextSwept != null && nextSwept < scan.cohorts.lastKey())) {
+                readNext(of, scan, !leading);
             }
         }));
     }
 
-    private boolean joinConsumer(Outbox outbox) {
-        if (outbox.progress.offset < consumed.getAsLong()) {
-            return false;
+    private void joinConsumer(Cohort cohort) {
+        for (Outbox outbox : List.copyOf(cohort.members)) {
+            remove(outbox);
+            outbox.progress.catchingUp = false;
+            outbox.changed = true;
+            subscriptions.caughtUp(outbox.client);
         }
-        outbox.progress.catchingUp = false;
-        outbox.changed = true;
-        sessions.catchingUp(outbox.client, false);
-        return true;
     }
 
-    /** Returns whether the reader has left its old edge's log for that of this edge. */
-    private boolean passCut(Reader reader) {
-        Outbox outbox = reader.outbox;
-        if (subscriptions.table().countOf(outbox.client) == 0) {
-            reader.cut = 0;
-        } else if (reader.cut == NOT_ASKED && subscriptions.areSettled(outbox.client)) {
-            reader.cut = ASKED;
-            var unused = logs.cut(outbox.progress.edge).thenAccept(cut -> reader.cut = cut);
+    /** Offers a batch to the cohort at {@code from}, and to each cohort within the batch from its own offset on. */
+    private void apply(EdgeId of, Scan scan, long from, DeliveryLog.Batch batch, long consumedBefore) {
+        Cohort cohort = scan.cohorts.remove(from);
+        if (cohort == null) {
+            return;
         }
-        if (outbox.progress.offset < reader.cut) {
-            return false;
+        if (batch.from() != from) {
+            // Kafka has deleted the next records. Their recipients are unknown, so the gap counts as one message.
+            cohort = scan.moveTo(batch.from() - 1, cohort);
+            cohort.members.forEach(outbox -> outboxes.dropped(outbox.client, 1, DropReason.RETENTION));
+            cohort.offset = batch.from();
+            cohort.routers = new AppliedPositions();
         }
-        outbox.progress.edge = edge;
-        outbox.progress.offset = reader.resumeAt;
-        outbox.changed = true;
-        follow(reader);
-        return true;
-    }
-
-    private void apply(EdgeId of, Scan scan, long from, DeliveryLog.Batch batch) {
-        if (from != scan.next) {
-            scan.owners = new AppliedPositions();
+        List<Routed> deliveries = new ArrayList<>();
+        batch.records().forEach(record -> Routed.reread(logs.of(of), record, subscriptions.table()::hasAny)
+                .ifPresent(deliveries::add));
+        long next = batch.next();
+        if (of.equals(edge) && recent != null && next >= consumedBefore) {
+            recent.stream()
+                    .filter(routed -> routed.ref().offset() >= batch.next())
+                    .forEach(deliveries::add);
+            next = Math.max(next, consumed.getAsLong());
         }
-        scan.next = batch.next();
-        Set<Outbox> taking = new HashSet<>();
-        for (Outbox outbox : scan.readers.keySet()) {
-            Progress progress = outbox.progress;
-            // Kafka has deleted the session's next records. Their recipients are unknown, so the gap counts as one.
-            if (progress.offset >= from && progress.offset < Math.max(batch.from(), from + 1) && batch.from() != from) {
-                outboxes.dropped(outbox.client, 1, DropReason.RETENTION);
-                progress.offset = batch.from();
-            }
-            if (progress.offset >= batch.from()) {
-                taking.add(outbox);
+        for (Routed routed : deliveries) {
+            cohort = scan.moveTo(routed.ref().offset(), cohort);
+            Delivery delivery = routed.delivery();
+            if (cohort.routers.accept(delivery.getGeneration(), delivery.getPartition(), delivery.getOwner())) {
+                offer(routed, cohort.members);
             }
         }
-        for (ConsumerRecord<byte[], byte[]> record : batch.records()) {
-            Routed.reread(logs.of(of), record, subscriptions.table()::hasAny).ifPresent(routed -> {
-                Delivery delivery = routed.delivery();
-                if (scan.owners.accept(delivery.getGeneration(), delivery.getPartition(), delivery.getOwner())) {
-                    offer(routed, taking);
-                }
-            });
-        }
-        advanceTo(batch.next(), taking);
-    }
-
-    private void applyRecent(Scan scan, long consumedBefore) {
-        List<Routed> missed = recent;
-        recent = null;
-        if (missed != null) {
-            Set<Outbox> near = new HashSet<>(scan.readers.keySet());
-            near.removeIf(outbox -> outbox.progress.offset < consumedBefore);
-            missed.forEach(routed -> offer(routed, near));
-            advanceTo(consumed.getAsLong(), near);
-            scan.readers.keySet().removeIf(this::joinConsumer);
-        }
-    }
-
-    private static void advanceTo(long offset, Set<Outbox> readers) {
-        readers.forEach(outbox -> outbox.progress.offset = Math.max(outbox.progress.offset, offset));
+        cohort = scan.moveTo(next, cohort);
+        scan.cohorts.put(cohort.offset, cohort);
+        cohort.cuts.takeDue(cohort.offset, this::passCut);
     }
 
     /**

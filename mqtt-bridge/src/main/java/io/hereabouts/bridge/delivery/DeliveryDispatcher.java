@@ -155,11 +155,12 @@ public final class DeliveryDispatcher {
         if (wasRecreated) {
             startOffset = 0;
             outboxes.rewind(position.edge());
+            catchUp.rewind();
         }
         dispatchedUpTo(offset);
     }
 
-    /** Lets restored sessions catch up. To be called periodically, and when interests have become active. */
+    /** Lets restored sessions catch up. To be called periodically. */
     public void catchUp() {
         catchUp.advance();
     }

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.model.interest.EdgeId;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The position up to which an {@link Outbox} has been offered its copies. Owned by the edge loop. */
@@ -9,8 +10,15 @@ final class Progress {
     /** The edge whose deliveries the session follows. */
     EdgeId edge;
 
-    /** The session is offered no record before this offset. Advances only while the session is catching up. */
+    /** The session is offered no record before this offset. While it is in a cohort, the cohort's offset applies. */
     long offset;
+
+    /** Null unless the session is catching up and has begun to read. */
+    @Nullable
+    Cohort cohort;
+
+    /** The offset at which a session that has moved here leaves its old edge's log; empty while that is unknown. */
+    OptionalLong cut = OptionalLong.empty();
 
     /**
      * The publications that the session has been offered; null if the session began in this run of the edge. Advances
@@ -36,9 +44,13 @@ final class Progress {
         this.catchingUp = seen != null;
     }
 
+    private long nextOffset() {
+        return cohort == null ? offset : cohort.offset;
+    }
+
     /** Whether the delivery is new to the outbox. */
     boolean accept(Routed routed) {
-        if (routed.ref().offset() < offset) {
+        if (routed.ref().offset() < nextOffset()) {
             return false;
         }
         return seen == null || (catchingUp ? seen.advance(routed.delivery()) : !seen.covers(routed.delivery()));
@@ -53,7 +65,7 @@ final class Progress {
     LogPosition position(LogPosition consumed) {
         Watermarks own = seen == null ? new Watermarks() : seen;
         return catchingUp
-                ? new LogPosition(edge, offset, own.copy())
+                ? new LogPosition(edge, nextOffset(), own.copy())
                 : new LogPosition(edge, Math.max(offset, consumed.offset()), own.merged(consumed.watermarks()));
     }
 }

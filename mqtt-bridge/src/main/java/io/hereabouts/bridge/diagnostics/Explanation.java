@@ -161,7 +161,7 @@ public final class Explanation {
                 ? List.of()
                 : SubscriptionCodec.decode(owner).stream()
                         .filter(Subscription::isRouted)
-                        .sorted(Comparator.comparing(SubscriptionCodec::part))
+                        .sorted(Comparator.comparing(each -> SubscriptionCodec.part(each.key())))
                         .toList();
         if (owner == null || subscriptions.isEmpty()) {
             return List.of();

@@ -15,15 +15,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Passes the SUBSCRIBE and UNSUBSCRIBE packets of a connection to the edge. Until such a packet is answered, this handler
- * holds the client's later requests, so that they take effect in order. For example, a client that subscribes and
- * publishes without waiting receives its own message. PINGREQ and acknowledgements are not held. Confined to the
- * connection's event loop.
+ * Passes the SUBSCRIBE and UNSUBSCRIBE packets of a connection to the edge. Consecutive packets of the same type are
+ * passed on together, so that they share commits. Until they are answered, this handler holds the client's other
+ * requests, so that all take effect in order. For example, a client that subscribes and publishes without waiting
+ * receives its own message. PINGREQ and acknowledgements are not held. Confined to the connection's event loop.
  */
 final class SubscribeHandler extends ChannelInboundHandlerAdapter {
 
     /** The handler stops reading from the socket while the held packets take about this much memory. */
     private static final long MAX_HELD_BYTES = 1 << 20;
+
+    /** Further packets are held while the unanswered ones take this much memory before they are parsed. */
+    private static final long MAX_UNANSWERED_BYTES = 512 << 10;
 
     private static final long OBJECT_BYTES = 128;
 
@@ -32,7 +35,8 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
     private final SubscribeIntake intake;
     private final Deque<Held> held = new ArrayDeque<>(0);
     private long heldBytes;
-    private boolean awaitsAnswer;
+    private long unansweredBytes;
+    private Class<?> unansweredType = SUBSCRIBE.class;
 
     SubscribeHandler(SubscribeIntake intake) {
         this.intake = intake;
@@ -44,7 +48,7 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
                 || packet instanceof SUBSCRIBE
                 || packet instanceof UNSUBSCRIBE
                 || packet instanceof DISCONNECT;
-        if (awaitsAnswer && keepsOrder) {
+        if (keepsOrder && !(held.isEmpty() && mayProcess(packet))) {
             held.add(new Held(packet, weigh(packet)));
             heldBytes += held.getLast().bytes();
             applyBackpressure(ctx);
@@ -53,33 +57,41 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private boolean mayProcess(Object packet) {
+        return unansweredBytes == 0 || (unansweredType.isInstance(packet) && unansweredBytes < MAX_UNANSWERED_BYTES);
+    }
+
     private void process(ChannelHandlerContext ctx, Object packet) {
         if (!(packet instanceof SUBSCRIBE || packet instanceof UNSUBSCRIBE)) {
             ctx.fireChannelRead(packet);
         } else if (HiveMqInternals.isOpen(ctx.channel())) {
-            awaitsAnswer = true;
+            long bytes = weigh(packet);
+            unansweredBytes += bytes;
+            unansweredType = packet.getClass();
             if (packet instanceof SUBSCRIBE subscribe) {
                 intake.subscribe(
-                        Packets.decode(subscribe), answer -> answer(ctx, () -> Packets.suback(subscribe, answer)));
+                        Packets.decode(subscribe),
+                        answer -> answer(ctx, bytes, () -> Packets.suback(subscribe, answer)));
             } else if (packet instanceof UNSUBSCRIBE unsubscribe) {
                 intake.unsubscribe(
                         Packets.decode(unsubscribe),
-                        answer -> answer(ctx, () -> Packets.unsuback(unsubscribe.getPacketIdentifier(), answer)));
+                        answer ->
+                                answer(ctx, bytes, () -> Packets.unsuback(unsubscribe.getPacketIdentifier(), answer)));
             }
         }
     }
 
     /** May be called on any thread. */
-    private void answer(ChannelHandlerContext ctx, Supplier<Object> acknowledgement) {
+    private void answer(ChannelHandlerContext ctx, long bytes, Supplier<Object> acknowledgement) {
         HiveMqInternals.executeIfOpen(ctx.channel(), () -> {
             var unused = ctx.writeAndFlush(acknowledgement.get());
+            unansweredBytes -= bytes;
             processHeld(ctx);
         });
     }
 
     private void processHeld(ChannelHandlerContext ctx) {
-        awaitsAnswer = false;
-        while (!awaitsAnswer && !held.isEmpty()) {
+        while (!held.isEmpty() && mayProcess(held.element().packet())) {
             heldBytes -= held.element().bytes();
             process(ctx, held.remove().packet());
         }
@@ -93,6 +105,7 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
     /** A client may close its socket without waiting for a SUBACK. Its messages and its DISCONNECT still count. */
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        unansweredBytes = 0;
         processHeld(ctx);
         ctx.fireChannelInactive();
     }

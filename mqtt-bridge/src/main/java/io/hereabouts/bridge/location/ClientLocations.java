@@ -3,18 +3,16 @@ package io.hereabouts.bridge.location;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.LocationIndex;
+import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +26,8 @@ public final class ClientLocations {
     /** Contains only the locations that are not older than {@link #maxAge}. */
     private final LocationIndex<String> index = new LocationIndex<>();
 
-    private final NavigableSet<Receipt> receipts =
-            new TreeSet<>(Comparator.comparingLong(Receipt::at).thenComparing(Receipt::client));
+    private final Deadlines<String> receipts = new Deadlines<>();
     private final Optional<Duration> maxAge;
-
-    private record Receipt(long at, String client) {}
 
     /** @param maxAge {@code edge.location-max-age} */
     public ClientLocations(Optional<Duration> maxAge) {
@@ -41,29 +36,23 @@ public final class ClientLocations {
 
     /** Sets the client's location; null clears it. */
     public void put(String client, @Nullable LastLocation next, long now) {
-        LastLocation before = next == null ? last.remove(client) : last.put(client, next);
-        if (before != null) {
-            receipts.remove(new Receipt(before.receivedAt(), client));
-        }
+        last.compute(client, (same, before) -> next);
+        receipts.remove(client);
         if (next == null || !next.isFresh(maxAge, now)) {
             index.remove(client);
             return;
         }
         index.put(client, next.location());
         if (maxAge.isPresent()) {
-            receipts.add(new Receipt(next.receivedAt(), client));
+            receipts.put(client, next.receivedAt());
         }
     }
 
     /** Returns the clients whose locations have become too old since the last call. */
     public List<String> expire(long now) {
         List<String> expired = new ArrayList<>();
-        while (!receipts.isEmpty()
-                && !Objects.requireNonNull(last.get(receipts.first().client())).isFresh(maxAge, now)) {
-            String client = Objects.requireNonNull(receipts.pollFirst()).client();
-            index.remove(client);
-            expired.add(client);
-        }
+        maxAge.ifPresent(age -> receipts.takeDue(now - age.toMillis() - 1, expired::add));
+        expired.forEach(index::remove);
         return expired;
     }
 

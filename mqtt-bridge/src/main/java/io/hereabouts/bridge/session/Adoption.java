@@ -5,12 +5,14 @@ import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.SessionCursor;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashSet;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Chooses the sessions that this edge adopts from silent edges. Rendezvous hashing divides the sessions among the
@@ -24,16 +26,14 @@ final class Adoption {
 
     private static final int MAX_PER_ROUND = 1_000;
 
-    /** How often all sessions are scanned in any case, to find the claims of edges that have no checkpoint. */
-    private static final int ROUNDS_PER_SWEEP = 60;
+    private static final int MAX_EXAMINED_PER_ROUND = 10_000;
 
     private final Peers peers;
     private final InstantSource clock;
     private final Duration adoptAfter;
-    private long rounds;
 
-    /** The edges that were down and had no sessions at the last scan. */
-    private Set<String> vacant = Set.of();
+    /** The clients of edges that are down, as far as the present pass has not examined them yet. */
+    private final Deque<String> unexamined = new ArrayDeque<>();
 
     Adoption(Peers peers, InstantSource clock, Duration adoptAfter) {
         this.peers = peers;
@@ -41,28 +41,25 @@ final class Adoption {
         this.adoptAfter = adoptAfter;
     }
 
-    /**
-     * Returns the claims to adopt now. Must be called once per round. Scans all sessions for as long as an edge that is
-     * down owns a session.
-     */
+    /** Returns the claims to adopt now. Must be called once per round. Examines only sessions of edges that are down. */
     List<StoredClaim> due() {
-        Set<String> down = new HashSet<>(peers.registry().checkpoints().keySet());
-        down.removeIf(peers::isResponsive);
-        if (++rounds % ROUNDS_PER_SWEEP != 0 && vacant.containsAll(down)) {
-            vacant = down;
-            return List.of();
+        StoredSessions registry = peers.registry();
+        if (unexamined.isEmpty()) {
+            for (String edge : registry.owningEdges()) {
+                if (peers.isSilent(edge, adoptAfter) || peers.isDown(edge, WILL_SILENCE)) {
+                    unexamined.addAll(registry.clientsOf(edge));
+                }
+            }
         }
-        List<StoredClaim> owners = peers.registry().clients().stream()
-                .flatMap(client -> peers.registry().owner(client).stream())
-                .toList();
-        owners.forEach(owner -> down.remove(owner.edge()));
-        vacant = down;
-        return owners.stream()
-                .filter(owner -> peers.isSilent(owner.edge(), adoptAfter)
-                        || (peers.isDown(owner.edge(), WILL_SILENCE) && hasDueWill(owner)))
-                .filter(owner -> peers.isChosen(Rendezvous.hash(owner.client()), any -> true))
-                .limit(MAX_PER_ROUND)
-                .toList();
+        List<StoredClaim> due = new ArrayList<>();
+        for (int i = 0; i < MAX_EXAMINED_PER_ROUND && due.size() < MAX_PER_ROUND && !unexamined.isEmpty(); i++) {
+            registry.owner(unexamined.remove())
+                    .filter(owner -> peers.isChosen(Rendezvous.hash(owner.client()), any -> true))
+                    .filter(owner -> peers.isSilent(owner.edge(), adoptAfter)
+                            || (peers.isDown(owner.edge(), WILL_SILENCE) && hasDueWill(owner)))
+                    .ifPresent(due::add);
+        }
+        return due;
     }
 
     private boolean hasDueWill(StoredClaim owner) {

@@ -3,15 +3,19 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.session.SessionState.Transition;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +59,13 @@ final class Connects {
     /** The connections without a CONNACK by client id, in the order of their deadlines. */
     private final Map<String, Pending> pending = new LinkedHashMap<>();
 
-    /** When each client in {@link SessionState#ACTIVATING} is accepted at the latest, earliest first. */
-    private final Map<String, Long> activating = new LinkedHashMap<>();
+    /** When each client in {@link SessionState#ACTIVATING} is accepted at the latest. */
+    private final Deadlines<String> activating = new Deadlines<>();
+
+    /** The clients whose interests may have become active. */
+    private final Deque<String> woken = new ArrayDeque<>();
+
+    private final Consumer<String> wake = woken::add;
 
     Connects(
             SessionCoordinator sessions,
@@ -119,7 +128,7 @@ final class Connects {
             case CLAIMING, ACQUIRING, BEGINNING, RESUMING, ONLINE -> {}
             case EMPTY, OFFLINE -> takeSession(own, connection);
             case ACTIVATING -> {
-                if (subscriptions.areSettled(client) || clock.millis() >= activating.getOrDefault(client, 0L)) {
+                if (!activating.contains(client) || subscriptions.awaitSettled(client, wake)) {
                     accept(own, connection);
                 }
             }
@@ -196,29 +205,22 @@ final class Connects {
         sessions.lifecycle.accept(own, connection);
     }
 
-    /**
-     * Accepts clients whose interests have become active, up to the first client that still has to wait. Interests
-     * become active roughly in the order of their requests, and {@link #tick} finds the exceptions.
-     */
+    /** Accepts the clients whose interests have become active. */
     void interestsChanged() {
-        while (!activating.isEmpty()) {
-            String client = activating.keySet().iterator().next();
-            sessions.advance(client);
-            if (activating.containsKey(client)) {
-                return;
-            }
+        while (!woken.isEmpty()) {
+            sessions.advance(woken.remove());
         }
     }
 
     /** Ends the waits that have timed out. */
     void tick() {
-        List.copyOf(activating.keySet()).forEach(sessions::advance);
+        interestsChanged();
+        activating.takeDue(clock.millis(), sessions::advance);
         long now = clock.millis();
         List<ClientConnection> overdue = pending.values().stream()
                 .takeWhile(each -> each.deadline <= now || kafkaDown.getAsBoolean())
                 .map(each -> each.connection)
-                .filter(connection ->
-                        !activating.containsKey(connection.request().client()))
+                .filter(connection -> !activating.contains(connection.request().client()))
                 .toList();
         for (ClientConnection connection : overdue) {
             refuseUnavailable(connection, "Kafka has not stored the session in time, try again later");

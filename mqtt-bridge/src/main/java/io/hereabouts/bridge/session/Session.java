@@ -33,6 +33,11 @@ final class Session {
         return expirySeconds > 0;
     }
 
+    /** When the session expires unless its client returns, in milliseconds since 1970. */
+    long expiresAt() {
+        return disconnectedAt + expirySeconds * 1_000;
+    }
+
     boolean isExpired(long now) {
         return connection == null && isExpired(disconnectedAt, expirySeconds, now);
     }

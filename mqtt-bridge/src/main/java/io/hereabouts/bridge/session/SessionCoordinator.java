@@ -80,7 +80,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
             SessionLog log,
             BooleanSupplier kafkaDown) {
         var wills = new Wills(willPublisher, this, metrics);
-        var encoder = new SessionEncoder(table, subscriptions.table(), deliveries, wills, peers.registry());
+        var encoder = new SessionEncoder(table, subscriptions, deliveries, wills, peers.registry());
         this.peers = peers;
         this.clock = clock;
         this.metrics = metrics;
@@ -278,20 +278,17 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
     /** See {@link SessionService#interestsChanged}. */
     void interestsChanged() {
         connects.interestsChanged();
-        deliveries.catchUp();
     }
 
     /** To be called every {@link Peers#ROUND}. */
     void endRound() {
-        long now = clock.millis();
-        for (OwnClaim own : claims.values().stream()
-                .filter(own ->
-                        own.state() != SessionState.RELEASING && own.session != null && own.session.isExpired(now))
-                .toList()) {
-            metrics.session("expired");
-            lifecycle.end(own);
-            advance(own.client);
-        }
+        lifecycle.expiries.takeDue(clock.millis(), own -> {
+            if (own.state() != SessionState.RELEASING) {
+                metrics.session("expired");
+                lifecycle.end(own);
+                advance(own.client);
+            }
+        });
         writer.endRound();
     }
 

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.runtime.session.StoredClaim;
@@ -20,6 +21,7 @@ import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -32,14 +34,14 @@ import org.jspecify.annotations.Nullable;
 final class SessionEncoder {
 
     private final ClientAttributes sessions;
-    private final SubscriptionTable subscriptions;
+    private final Subscriptions subscriptions;
     private final DeliveryDispatcher deliveries;
     private final Wills wills;
     private final StoredSessions registry;
 
     SessionEncoder(
             ClientAttributes sessions,
-            SubscriptionTable subscriptions,
+            Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
             Wills wills,
             StoredSessions registry) {
@@ -60,7 +62,8 @@ final class SessionEncoder {
         for (SessionKey key : stored.keys()) {
             byte[] value = stored.part(key.part());
             if (value != null && !key.part().equals(SessionKey.CURSOR)) {
-                written.parts.put(key.part(), value);
+                (key.part().startsWith(SessionKey.SUBSCRIPTION_PREFIX) ? written.subscriptions : written.parts)
+                        .put(key.part(), value);
             }
         }
     }
@@ -108,9 +111,8 @@ final class SessionEncoder {
         }
         StoredQueue queue = null;
         StoredEvents events = null;
-        if (session != null) {
-            subscriptions.ofClient(own.client).forEach(each -> parts.put(SubscriptionCodec.part(each), each));
-        }
+        List<String> unsubscribed =
+                session == null ? List.copyOf(written.subscriptions.keySet()) : encodeSubscriptions(own, out);
         if (session != null && hasQueue) {
             StoredOutbox outbox = deliveries.encode(session.outbox, lagging);
             outbox.pages().forEach((number, page) -> parts.put(SessionKey.PAGE_PREFIX + number, page));
@@ -125,22 +127,44 @@ final class SessionEncoder {
             written.offset = deliveries.position().offset();
             written.at = now;
         }
-        parts.forEach((part, value) -> {
-            Object before = written.parts.put(part, value);
-            if (before instanceof byte[] bytes ? !Arrays.equals(bytes, bytes(value)) : !value.equals(before)) {
-                out.add(new SessionLog.Entry(own.key(part), bytes(value)));
-            }
-        });
+        parts.forEach((part, value) -> addIfChanged(own.key(part), written.parts.put(part, value), value, out));
         if (hasCursor || hadCursor) {
             out.add(new SessionLog.Entry(
                     own.key(SessionKey.CURSOR),
-                    hasCursor ? Framing.encode(cursor(own, session, queue, events, subscriptions)) : null));
+                    hasCursor ? Framing.encode(cursor(own, session, queue, events, subscriptions.table())) : null));
+        }
+        for (String part : unsubscribed) {
+            if (written.subscriptions.remove(part) != null) {
+                out.add(new SessionLog.Entry(own.key(part), null));
+            }
         }
         for (String part : List.copyOf(written.parts.keySet())) {
             if (!parts.containsKey(part)) {
                 written.parts.remove(part);
                 out.add(new SessionLog.Entry(own.key(part), null));
             }
+        }
+    }
+
+    /** Adds the subscriptions that are new or replaced, and returns the parts of those that were removed. */
+    private List<String> encodeSubscriptions(OwnClaim own, List<SessionLog.Entry> out) {
+        List<String> removed = new ArrayList<>(0);
+        for (Subscription.Key key : subscriptions.takeChanged(own.client)) {
+            String part = SubscriptionCodec.part(key);
+            Subscription subscription = subscriptions.table().get(key);
+            if (subscription == null) {
+                removed.add(part);
+            } else {
+                addIfChanged(own.key(part), own.written.subscriptions.put(part, subscription), subscription, out);
+            }
+        }
+        return removed;
+    }
+
+    private static void addIfChanged(
+            SessionKey key, @Nullable Object before, Object value, List<SessionLog.Entry> out) {
+        if (before instanceof byte[] bytes ? !Arrays.equals(bytes, bytes(value)) : !value.equals(before)) {
+            out.add(new SessionLog.Entry(key, bytes(value)));
         }
     }
 

@@ -18,6 +18,7 @@ import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.ReceivedPublish;
@@ -54,6 +55,9 @@ final class SessionLifecycle {
     final Wills wills;
     final HeldInterests held;
     final ClientDirectory directory = new ClientDirectory();
+
+    /** When each session without a connection expires. */
+    final Deadlines<OwnClaim> expiries = new Deadlines<>();
 
     private final Peers peers;
     private final Executor loop;
@@ -128,6 +132,7 @@ final class SessionLifecycle {
             Session session = open(own, outbox, cursor.getReceived(), cursor.getAclDigest());
             session.expirySeconds = cursor.getExpiryInterval();
             session.disconnectedAt = disconnectedAt;
+            expiries.put(own, session.expiresAt());
             own.apply(Transition.RESTORE);
             restoreSubscriptions(stored, now);
             Optional.ofNullable(cursor.getEvents()).ifPresent(events -> restoreEvents(stored, events));
@@ -202,6 +207,7 @@ final class SessionLifecycle {
             session = open(own, deliveries.open(own.client), List.of(), identity.aclDigest());
         }
         session.connection = connection;
+        expiries.remove(own);
         table.setAdmission(own.client, identity.admission());
         session.expiryBeforeConnect = session.expirySeconds;
         session.expirySeconds = request.expirySeconds();
@@ -243,6 +249,7 @@ final class SessionLifecycle {
         own.apply(Transition.DISCONNECT);
         session.connection = null;
         session.disconnectedAt = clock.millis();
+        expiries.put(own, session.expiresAt());
         table.disconnect(own.client);
         directory.disconnected(own.client, normal);
         subscriptions.abortAllOf(own.client);
@@ -288,6 +295,7 @@ final class SessionLifecycle {
 
     private void remove(OwnClaim own) {
         own.session = null;
+        expiries.remove(own);
         directory.removed(own.client);
         subscriptions.removeClient(own.client);
         table.locations().put(own.client, null, clock.millis());

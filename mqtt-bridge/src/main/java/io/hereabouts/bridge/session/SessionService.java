@@ -155,7 +155,7 @@ public final class SessionService {
         sessions.writer.put(key, value);
     }
 
-    /** Wakes the connections and queues that wait for interests to become active. Edge loop only. */
+    /** Wakes the connections that wait for interests to become active. Edge loop only. */
     public void interestsChanged() {
         sessions.interestsChanged();
     }

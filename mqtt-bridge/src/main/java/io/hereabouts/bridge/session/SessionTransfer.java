@@ -108,7 +108,8 @@ public final class SessionTransfer {
                 SessionKey.CLAIM,
                 Framing.encode(new SessionClaim(from.value(), session.user(), false, null)));
         session.subscriptions()
-                .forEach(each -> put(client, OFFERED, SubscriptionCodec.part(each), SubscriptionCodec.encode(each)));
+                .forEach(each ->
+                        put(client, OFFERED, SubscriptionCodec.part(each.key()), SubscriptionCodec.encode(each)));
         put(client, OFFERED, SessionKey.CURSOR, Framing.encode(session.cursor()));
     }
 

@@ -26,8 +26,11 @@ final class WrittenSession {
         }
     }
 
-    /** The object from which each part was encoded, by the part's name. Excludes the claim and the cursor. */
+    /** The object from which each part was encoded, by the part's name. Excludes claim, cursor and subscriptions. */
     final Map<String, Object> parts = new LinkedHashMap<>(2);
+
+    /** The same for subscriptions. They are kept apart, because a write visits only those that have changed. */
+    final Map<String, Object> subscriptions = new LinkedHashMap<>(2);
 
     /** The tasks to run when Kafka has the next write. */
     final List<Runnable> waiters = new ArrayList<>(0);

@@ -17,7 +17,10 @@ public final class AppliedPositions {
         long applied = -1;
     }
 
-    private record Partition(int generation, int number) {}
+    record Partition(int generation, int number) {}
+
+    /** How often an applied offset was looked up; visible to tests. */
+    long lookups;
 
     private final Map<Partition, Position> partitions = new HashMap<>();
 
@@ -50,10 +53,16 @@ public final class AppliedPositions {
         return true;
     }
 
+    /** The last offset of the partition that has been applied; -1 if that is unknown. */
+    long offset(int generation, int partition) {
+        lookups++;
+        Position position = partitions.get(new Partition(generation, partition));
+        return position == null ? -1 : position.applied;
+    }
+
     /** True if the partition has been applied up to the offset. */
     public boolean covers(int generation, int partition, long offset) {
-        Position position = partitions.get(new Partition(generation, partition));
-        return position != null && position.applied >= offset;
+        return offset(generation, partition) >= offset;
     }
 
     /** Discards the positions of all generations except the given ones. */

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -9,10 +10,10 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * by the last holder withdraws the interest.
  *
  * <p>A request is retried until the interest is active: the resolver of each generation has answered, and routers have
- * applied every position in that answer. Time is an argument in milliseconds. Confined to the edge loop.
+ * applied every position in that answer. Progress of a router wakes only the interests that wait for it.
+ * Time is an argument in milliseconds. Confined to the edge loop.
  */
 final class Interests {
 
@@ -44,8 +46,13 @@ final class Interests {
     record Position(int partition, long offset) {}
 
     private static final class State {
+        final Interest interest;
         final String descriptor;
-        final List<Waiter> waiters = new ArrayList<>();
+        final Set<Waiter> waiters = new LinkedHashSet<>(2);
+
+        /** The tasks of {@link #whenSettled}. */
+        final Set<Runnable> watchers = new LinkedHashSet<>(2);
+
         int holders;
         long requestId;
         long sentAt;
@@ -56,13 +63,14 @@ final class Interests {
         @Nullable
         String user;
 
-        /** By generation, the positions at which its resolver has written the interest. */
-        final Map<Integer, List<Position>> answers = new HashMap<>();
+        /** By generation, the positions of the interest in {@code filters}, until the interest is active there. */
+        final Map<Integer, List<Position>> answers = new HashMap<>(2);
 
         /** The generations in which the interest is active. */
-        final Set<Integer> active = new HashSet<>();
+        final Set<Integer> active = new HashSet<>(2);
 
-        State(String descriptor) {
+        State(Interest interest, String descriptor) {
+            this.interest = interest;
             this.descriptor = descriptor;
         }
     }
@@ -71,7 +79,12 @@ final class Interests {
     private final AppliedPositions applied;
     private final long retryMillis;
     private final Map<Interest, State> states = new HashMap<>();
-    private final Map<Long, Interest> requested = new LinkedHashMap<>();
+    private final Map<Long, State> requested = new HashMap<>();
+    private final Deadlines<State> retries = new Deadlines<>();
+
+    /** By partition of {@code filters}, the interests that wait for routers to apply an offset. */
+    private final Map<AppliedPositions.Partition, Deadlines<State>> unapplied = new LinkedHashMap<>();
+
     private final Map<Long, Group> groups = new HashMap<>();
     private final RequestWindows windows = new RequestWindows();
 
@@ -100,7 +113,7 @@ final class Interests {
 
     /** Adds a holder to an interest. The waiter, if any, is notified when the interest is active, possibly at once. */
     void acquire(Interest interest, String descriptor, long now, @Nullable Waiter waiter) {
-        State state = states.computeIfAbsent(interest, i -> new State(descriptor));
+        State state = states.computeIfAbsent(interest, i -> new State(interest, descriptor));
         if (state.holders++ == 0 && interest.isShared()) {
             groups.put(interest.group().handle(), interest.group());
         }
@@ -112,15 +125,18 @@ final class Interests {
         }
         if (waiter != null) {
             state.waiters.add(waiter);
+            if (retries.contains(state)) {
+                retries.put(state, state.sentAt + retryMillis);
+            }
         }
         lastTime = now;
         String user = waiter == null ? null : waiter.user();
         // An unsent request moves to this holder's window, so that it does not wait behind another user's requests.
         if (state.holders == 1 || (state.requestId == 0 && !Objects.equals(user, state.user))) {
-            leaveWindow(interest, state);
+            leaveWindow(state);
             state.user = user;
             if (user == null || windows.add(user, interest)) {
-                send(interest, state, now);
+                send(state, now);
             }
         }
     }
@@ -133,15 +149,15 @@ final class Interests {
         for (Interest interest : admitted) {
             State state = states.get(interest);
             if (state != null && state.requestId == 0) {
-                send(interest, state, lastTime);
+                send(state, lastTime);
             }
         }
         admitted.clear();
     }
 
-    private void leaveWindow(Interest interest, State state) {
+    private void leaveWindow(State state) {
         if (state.user != null) {
-            windows.remove(state.user, interest).ifPresent(admitted::add);
+            windows.remove(state.user, state.interest).ifPresent(admitted::add);
             state.user = null;
         }
     }
@@ -160,9 +176,10 @@ final class Interests {
             if (interest.isShared()) {
                 groups.remove(interest.group().handle());
             }
-            requested.remove(state.requestId);
+            endRequest(state);
+            notifyWatchers(state);
             requests.withdraw(interest);
-            leaveWindow(interest, state);
+            leaveWindow(state);
         }
     }
 
@@ -172,11 +189,11 @@ final class Interests {
         if (state == null) {
             return false;
         }
-        requested.remove(state.requestId);
+        endRequest(state);
         state.requestId = 0;
         state.answers.clear();
         state.active.clear();
-        send(interest, state, now);
+        send(state, now);
         return true;
     }
 
@@ -184,16 +201,23 @@ final class Interests {
     void generations(List<Integer> wanted, long now) {
         generations = List.copyOf(wanted);
         applied.retain(generations);
+        unapplied.keySet().removeIf(partition -> !generations.contains(partition.generation()));
         states.forEach((interest, state) -> {
             state.answers.keySet().retainAll(generations);
             state.active.retainAll(generations);
             state.pauseMillis = retryMillis;
             if (!isActive(state) && !requested.containsKey(state.requestId)) {
                 state.requestId = 0;
-                send(interest, state, now);
+                send(state, now);
             }
         });
-        appliedMoved();
+        for (State state : List.copyOf(requested.values())) {
+            if (retries.contains(state)) {
+                retries.put(state, state.sentAt + retryMillis);
+                activateIfApplied(state);
+            }
+        }
+        sendAdmitted();
     }
 
     /** Whether every interest that is active in all other generations is also active in this generation. */
@@ -205,30 +229,29 @@ final class Interests {
 
     /** Processes the answer from the resolver of a generation. */
     void resolved(long requestId, int generation, ReasonCode reasonCode, String reason, List<Position> positions) {
-        Interest interest = requested.get(requestId);
-        State state = interest == null ? null : states.get(interest);
+        State state = requested.get(requestId);
         if (state == null || !generations.contains(generation)) {
             return;
         }
         state.refused = reasonCode != ReasonCode.SUCCESS;
         if (state.refused) {
-            leaveWindow(Objects.requireNonNull(interest), state);
+            leaveWindow(state);
+            notifyWatchers(state);
             List<Waiter> waiters = List.copyOf(state.waiters);
             state.waiters.clear();
             waiters.forEach(w -> w.refused(reasonCode, reason));
             return;
         }
         state.answers.put(generation, positions);
-        activateIfApplied(requestId, state);
+        activateIfApplied(state);
     }
 
     /** Activates the interests that routers have now applied. Call it after {@link AppliedPositions} has advanced. */
     void appliedMoved() {
-        for (Map.Entry<Long, Interest> entry : List.copyOf(requested.entrySet())) {
-            State state = states.get(entry.getValue());
-            if (state != null) {
-                activateIfApplied(entry.getKey(), state);
-            }
+        for (var waiting : List.copyOf(unapplied.entrySet())) {
+            AppliedPositions.Partition partition = waiting.getKey();
+            waiting.getValue()
+                    .takeDue(applied.offset(partition.generation(), partition.number()), this::activateIfApplied);
         }
         sendAdmitted();
     }
@@ -240,19 +263,11 @@ final class Interests {
     void tick(long now) {
         lastTime = now;
         sendAdmitted();
-        for (Interest interest : List.copyOf(requested.values())) {
-            State state = states.get(interest);
-            if (state == null) {
-                continue;
-            }
-            if (!state.waiters.isEmpty()) {
-                state.pauseMillis = retryMillis;
-            }
-            if (now - state.sentAt >= state.pauseMillis) {
-                send(interest, state, now);
-                state.pauseMillis = Math.min(2 * state.pauseMillis, LONGEST_PAUSE_MILLIS);
-            }
-        }
+        retries.takeDue(now, state -> {
+            state.pauseMillis =
+                    state.waiters.isEmpty() ? Math.min(2 * state.pauseMillis, LONGEST_PAUSE_MILLIS) : retryMillis;
+            send(state, now);
+        });
     }
 
     /** Describes why an interest is not active yet. Returns "nothing" if it is active. */
@@ -284,8 +299,8 @@ final class Interests {
     /** The neighborhood that a request is about, as long as the request is open. */
     @Nullable
     NeighborhoodId requested(long requestId) {
-        Interest interest = requested.get(requestId);
-        return interest == null ? null : interest.neighborhood();
+        State state = requested.get(requestId);
+        return state == null ? null : state.interest.neighborhood();
     }
 
     /** The neighborhoods of all interests, active or not. */
@@ -297,6 +312,16 @@ final class Interests {
     boolean isSettled(Interest interest) {
         State state = states.get(interest);
         return state == null || state.refused || isActive(state);
+    }
+
+    /** Runs the task once, when an unsettled interest has {@linkplain #isSettled settled}. Equal tasks run only once. */
+    void whenSettled(Interest interest, Runnable task) {
+        Objects.requireNonNull(states.get(interest)).watchers.add(task);
+    }
+
+    private static void notifyWatchers(State state) {
+        state.watchers.forEach(Runnable::run);
+        state.watchers.clear();
     }
 
     boolean contains(Interest interest) {
@@ -320,29 +345,53 @@ final class Interests {
         return state.active.containsAll(generations);
     }
 
-    private void send(Interest interest, State state, long now) {
+    private void send(State state, long now) {
         // A retry keeps its request id. Otherwise every answer of a slow resolver would arrive for an outdated id.
         if (state.requestId == 0) {
             state.requestId = ++lastRequestId;
             state.pauseMillis = retryMillis;
-            requested.put(state.requestId, interest);
+            requested.put(state.requestId, state);
         }
         state.sentAt = now;
-        requests.request(interest, state.descriptor, state.requestId, state.user);
+        retries.put(state, now + state.pauseMillis);
+        requests.request(state.interest, state.descriptor, state.requestId, state.user);
     }
 
-    private void activateIfApplied(long requestId, State state) {
+    private void endRequest(State state) {
+        requested.remove(state.requestId);
+        retries.remove(state);
+        unapplied.values().forEach(waiting -> waiting.remove(state));
+    }
+
+    private void activateIfApplied(State state) {
         state.answers.forEach((generation, positions) -> {
-            if (positions.stream().allMatch(p -> applied.covers(generation, p.partition(), p.offset()))) {
+            if (awaitApplied(state, generation, positions)) {
                 state.active.add(generation);
             }
         });
-        if (!isActive(state)) {
-            return;
+        state.answers.keySet().removeAll(state.active);
+        if (isActive(state)) {
+            endRequest(state);
+            leaveWindow(state);
+            notifyWatchers(state);
+            List<Waiter> waiters = List.copyOf(state.waiters);
+            state.waiters.clear();
+            waiters.forEach(Waiter::active);
         }
-        Optional.ofNullable(requested.remove(requestId)).ifPresent(interest -> leaveWindow(interest, state));
-        List<Waiter> waiters = List.copyOf(state.waiters);
-        state.waiters.clear();
-        waiters.forEach(Waiter::active);
+    }
+
+    /** Returns true if all positions are applied. Otherwise the interest waits for the first one that is not. */
+    private boolean awaitApplied(State state, int generation, List<Position> positions) {
+        for (Position position : positions) {
+            if (!applied.covers(generation, position.partition(), position.offset())) {
+                unapplied
+                        .computeIfAbsent(
+                                new AppliedPositions.Partition(generation, position.partition()),
+                                absent -> new Deadlines<>())
+                        .put(state, position.offset());
+                return false;
+            }
+        }
+        return true;
     }
 }

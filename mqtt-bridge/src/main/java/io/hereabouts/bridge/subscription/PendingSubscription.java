@@ -37,15 +37,16 @@ final class PendingSubscription {
     /** The bytes that are charged to the user until the subscription is served or refused. */
     long reservedBytes;
 
-    final long deadline;
+    /** Whether the subscription is counted among the pending ones with its handle. */
+    boolean hasCountedHandle;
+
     final long timeout;
     final Outcome outcome;
     State state = State.REQUESTED;
 
-    PendingSubscription(Subscription wanted, long deadline, long timeout, Outcome outcome) {
+    PendingSubscription(Subscription wanted, long timeout, Outcome outcome) {
         this.wanted = wanted;
 
-        this.deadline = deadline;
         this.timeout = timeout;
         this.outcome = outcome;
     }

@@ -20,7 +20,7 @@ public final class SubscriptionCodec {
     private SubscriptionCodec() {}
 
     /** Returns the {@linkplain SessionKey#part part} of the session key under which the subscription is stored. */
-    public static String part(Subscription subscription) {
+    public static String part(Subscription.Key subscription) {
         return SessionKey.SUBSCRIPTION_PREFIX + subscription.filter().text() + "\0"
                 + subscription.name().orElse("");
     }

@@ -2,18 +2,20 @@ package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.location.LastLocation;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +32,9 @@ public final class SubscriptionService {
 
     /** Each change of a neighborhood's status is compared with each of the client's topic filters for such topics. */
     private static final int MAX_DOLLAR_FILTERS = 100;
+
+    /** Every edge reads every stored session, so a client that keeps moving is stored only this often. */
+    private static final long LOCATION_STORE_MILLIS = 60_000;
 
     /** The sessions that subscriptions belong to. Called on the edge loop. */
     public interface Storage {
@@ -52,11 +57,10 @@ public final class SubscriptionService {
     private final RetainedSource retained;
     private final RegionChanges regions;
 
-    /** The clients that have moved since {@link #storeLocations} last ran. */
-    private final Set<String> moved = new HashSet<>();
+    /** The clients whose last location is not stored, with the time at which it will be. */
+    private final Deadlines<String> unstoredLocations = new Deadlines<>();
 
     public SubscriptionService(
-            EdgeLifecycle lifecycle,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
@@ -82,7 +86,6 @@ public final class SubscriptionService {
                 EdgeLoop.TICK,
                 () -> subscriptions.table().locations().expire(loop.now()).forEach(subscriptions.table()::moved));
         loop.every(Peers.ROUND, this::storeLocations);
-        lifecycle.beforeClose(() -> loop.execute(this::storeLocations));
         loop.every(EdgeLoop.SWEEP, regions::retry);
         loop.every(EdgeLoop.SWEEP, () -> subscriptions.table().retainAreas(subscriptions::wantsArea));
         metrics.sampledGauge(
@@ -96,34 +99,36 @@ public final class SubscriptionService {
     }
 
     /**
-     * Sets the location of a client. The location is stored with the session within a second. Must be called on the
-     * edge loop.
+     * Sets the location of a client. A first location and the removal of a location are stored at once. Any other move
+     * is stored with the next write of the session, within a minute. Must be called on the edge loop.
      *
      * @param location null to clear the location
-     * @param durable whether to store the session at once, and wait for that
      * @return completes when the client's {@code AROUND} geofences are active there; fails if that takes too long
      */
-    public CompletableFuture<Void> move(
-            String client, long connection, @Nullable LastLocation location, boolean durable) {
+    public CompletableFuture<Void> move(String client, long connection, @Nullable LastLocation location) {
         loop.assertInLoop();
         if (!sessions.isCurrent(client, connection)) {
             return CompletableFuture.failedFuture(new CancellationException("the client is gone"));
         }
-        subscriptions.table().locations().put(client, location, loop.now());
-        moved.add(client);
-        CompletableFuture<Void> active = regions.follow(subscriptions.table().moved(client));
-        return durable && sessions.isPersistent(client)
-                ? CompletableFuture.allOf(active, sessions.store(client))
-                : active;
+        LastLocation before = table().locations().last(client);
+        table().locations().put(client, location, loop.now());
+        CompletableFuture<Void> active = regions.follow(table().moved(client));
+        if (Objects.equals(before, location) || !sessions.isPersistent(client)) {
+            return active;
+        }
+        if (before == null || location == null) {
+            return CompletableFuture.allOf(active, sessions.store(client));
+        }
+        if (!unstoredLocations.contains(client)) {
+            unstoredLocations.put(client, loop.now() + LOCATION_STORE_MILLIS);
+        }
+        return active;
     }
 
     private void storeLocations() {
-        for (String client : moved) {
-            if (sessions.isPersistent(client)) {
-                var unused = sessions.store(client);
-            }
-        }
-        moved.clear();
+        unstoredLocations.takeDue(loop.now(), client -> {
+            var unused = sessions.store(client);
+        });
     }
 
     /**
@@ -139,23 +144,31 @@ public final class SubscriptionService {
         }
     }
 
-    /**
-     * Executes the subscriptions of one SUBSCRIBE. Each is granted when it is active, and refused if that takes longer
-     * than {@code edge.subscribe-timeout}.
-     *
-     * @param suback receives a verdict for each subscription, on the edge loop, when the session is stored. It is not
-     *     called if the connection has ended before the SUBSCRIBE began.
-     */
-    public void subscribe(String client, long connection, List<Subscription> wanted, Consumer<List<Verdict>> suback) {
-        loop.execute(() -> {
-            if (sessions.isCurrent(client, connection)) {
-                Set<Subscription.Key> dollarFilters = new HashSet<>();
-                table().unroutedOf(client).forEach(served -> dollarFilters.add(served.key()));
-                List<Attempt> attempts = new ArrayList<>();
-                wanted.forEach(each -> attempts.add(beginWithinLimit(each, dollarFilters)));
-                whenDecided(attempts, matches -> commit(client, attempts, matches, suback));
-            }
-        });
+    /** Executes the SUBSCRIBE packets of one connection, in the order of the calls. Thread-safe. */
+    public interface Subscriber {
+        /**
+         * Executes the subscriptions of one SUBSCRIBE. Each is granted when it is active, and refused if that takes
+         * longer than {@code edge.subscribe-timeout}.
+         *
+         * @param suback receives a verdict for each subscription, on the edge loop, when the session is stored. It is
+         *     not called if the connection has ended before the SUBSCRIBE began.
+         */
+        void subscribe(List<Subscription> wanted, Consumer<List<Verdict>> suback);
+    }
+
+    public Subscriber subscriber(String client, long connection) {
+        var queue = new SubscribeQueue(batch -> subscribe(client, connection, batch));
+        return (wanted, suback) -> loop.execute(() -> queue.add(new SubscribeQueue.Request(wanted, suback)));
+    }
+
+    private void subscribe(String client, long connection, SubscribeQueue.Request batch) {
+        if (sessions.isCurrent(client, connection)) {
+            Set<Subscription.Key> dollarFilters = new HashSet<>();
+            table().unroutedOf(client).forEach(served -> dollarFilters.add(served.key()));
+            List<Attempt> attempts = new ArrayList<>();
+            batch.wanted().forEach(each -> attempts.add(beginWithinLimit(each, dollarFilters)));
+            whenDecided(attempts, matches -> commit(client, attempts, matches, batch.suback()));
+        }
     }
 
     /** @param pending null if the subscription was refused before it began */
@@ -294,16 +307,26 @@ public final class SubscriptionService {
      */
     public CompletableFuture<List<Subscription>> unsubscribe(
             String client, long connection, List<String> topicFilters, List<String> names) {
-        Set<String> filters = Set.copyOf(topicFilters);
-        return loop.submit(() -> subscriptions.remove(subscriptions.table().ofClient(client).stream()
-                        .filter(s -> sessions.isCurrent(client, connection))
-                        .filter(s -> filters.contains(s.subscribed().text()))
-                        .filter(s -> names.isEmpty()
-                                || SystemTopics.isStatus(s.filter().text())
-                                || names.contains(s.name().orElse("")))
-                        .map(Subscription::key)
-                        .toList()))
-                .thenCompose(
-                        removed -> loop.compose(() -> sessions.store(client).thenApply(stored -> removed)));
+        return loop.compose(() -> {
+            List<Subscription> removed = new ArrayList<>();
+            if (sessions.isCurrent(client, connection)) {
+                for (String filter : topicFilters) {
+                    removed.addAll(subscriptions.remove(table().constrainedKeys(client, filter, names)));
+                    if (names.isEmpty() || names.contains("") || SystemTopics.isStatus(filter)) {
+                        removed.addAll(subscriptions.remove(plainKey(client, filter)));
+                    }
+                }
+            }
+            return sessions.store(client).thenApply(stored -> removed);
+        });
+    }
+
+    /** Returns no key for a malformed topic filter, because no subscription can have one. */
+    private static List<Subscription.Key> plainKey(String client, String topicFilter) {
+        try {
+            return List.of(new Subscription.Key(client, SubscribedFilter.parse(topicFilter), Optional.empty()));
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
     }
 }

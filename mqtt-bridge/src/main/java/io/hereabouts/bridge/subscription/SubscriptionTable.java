@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,21 @@ public final class SubscriptionTable {
         void removed(Subscription subscription);
     }
 
+    private record ClientFilter(String client, String text) {
+        static ClientFilter of(Subscription subscription) {
+            return new ClientFilter(
+                    subscription.client(), subscription.subscribed().text());
+        }
+    }
+
+    /** How many subscriptions {@link #ofClient} has returned in all; visible to tests. */
+    long listed;
+
     private final Map<String, Map<Subscription.Key, Subscription>> byClient = new HashMap<>();
+
+    /** The keys of constrained subscriptions, by the topic filter that an UNSUBSCRIBE names, and then by name. */
+    private final Map<ClientFilter, Map<String, Subscription.Key>> constrained = new HashMap<>();
+
     private final Map<Long, OfHandle> byHandle = new HashMap<>();
     /** Shared subscriptions by neighborhood, because their handles are those of their groups. */
     private final Map<NeighborhoodId, Set<Subscription>> shared = new HashMap<>();
@@ -113,6 +128,9 @@ public final class SubscriptionTable {
             unlink(previous);
         }
         account(subscription, 1);
+        key.name().ifPresent(name -> constrained
+                .computeIfAbsent(ClientFilter.of(subscription), absent -> new LinkedHashMap<>(2))
+                .put(name, key));
         if (!subscription.isRouted()) {
             unrouted.computeIfAbsent(subscription.client(), client -> new LinkedHashSet<>())
                     .add(subscription);
@@ -161,7 +179,22 @@ public final class SubscriptionTable {
     /** Returns a copy of the client's subscriptions, oldest first. */
     public List<Subscription> ofClient(String client) {
         Map<Subscription.Key, Subscription> ofClient = byClient.get(client);
+        listed += countOf(client);
         return ofClient == null ? List.of() : List.copyOf(ofClient.values());
+    }
+
+    /**
+     * Returns the keys of the client's constrained subscriptions with a topic filter, as the client has sent it.
+     *
+     * @param names restricts the result to these names, unless it is empty
+     */
+    List<Subscription.Key> constrainedKeys(String client, String topicFilter, List<String> names) {
+        var byName = constrained.getOrDefault(new ClientFilter(client, topicFilter), Map.of());
+        return names.isEmpty()
+                ? List.copyOf(byName.values())
+                : names.stream()
+                        .flatMap(name -> Stream.ofNullable(byName.get(name)))
+                        .toList();
     }
 
     /**
@@ -337,6 +370,11 @@ public final class SubscriptionTable {
 
     private void unlink(Subscription subscription) {
         account(subscription, -1);
+        subscription
+                .name()
+                .ifPresent(name -> constrained.computeIfPresent(
+                        ClientFilter.of(subscription),
+                        (filter, byName) -> byName.remove(name) != null && byName.isEmpty() ? null : byName));
         if (!subscription.isRouted()) {
             remove(unrouted, subscription.client(), subscription);
             return;

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.subscription.Interests.Position;
 import io.hereabouts.bridge.subscription.PendingSubscription.State;
 import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
@@ -19,8 +20,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +49,14 @@ public final class Subscriptions {
         void withdraw(Interest interest);
     }
 
+    /** A record, so that a client that asks repeatedly is registered only once. */
+    private record Watcher(String client, Consumer<String> wake) implements Runnable {
+        @Override
+        public void run() {
+            wake.accept(client);
+        }
+    }
+
     /** The limit on the memory of one client's subscriptions. */
     private static final long MAX_CLIENT_BYTES = 32L << 20;
 
@@ -64,7 +76,15 @@ public final class Subscriptions {
     private final Interests interests;
     private final SubscriptionTable table;
     private final RecentGroups groups = new RecentGroups();
-    private final Set<PendingSubscription> pending = new LinkedHashSet<>();
+    private final Map<String, Set<PendingSubscription>> pending = new HashMap<>();
+    private final Deadlines<PendingSubscription> timeouts = new Deadlines<>();
+
+    /** By handle, the number of pending subscriptions that are routed and not shared. */
+    private final Map<Long, Integer> pendingHandles = new HashMap<>();
+
+    /** By client id, the keys of the subscriptions that have changed since {@link #takeChanged}. */
+    private final Map<String, Set<Subscription.Key>> changed = new HashMap<>();
+
     private final Map<String, Long> pendingBytes = new HashMap<>();
     private final Set<Interest> held = new LinkedHashSet<>();
 
@@ -95,10 +115,11 @@ public final class Subscriptions {
      */
     public PendingSubscription begin(
             Subscription wanted, long now, long timeoutMillis, PendingSubscription.Outcome outcome) {
-        PendingSubscription pendingSubscription =
-                new PendingSubscription(wanted, now + timeoutMillis, timeoutMillis, outcome);
+        PendingSubscription pendingSubscription = new PendingSubscription(wanted, timeoutMillis, outcome);
         Optional<String> full = reserveMemory(pendingSubscription);
-        pending.add(pendingSubscription);
+        pending.computeIfAbsent(wanted.client(), client -> new LinkedHashSet<>())
+                .add(pendingSubscription);
+        timeouts.put(pendingSubscription, now + timeoutMillis);
         pendingBytes.merge(wanted.client(), wanted.bytes(), Long::sum);
         if (full.isPresent()) {
             refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, full.get());
@@ -179,6 +200,10 @@ public final class Subscriptions {
             return;
         }
         rememberGroup(wanted);
+        if (!wanted.isShared()) {
+            pendingSubscription.hasCountedHandle = true;
+            pendingHandles.merge(wanted.handle(), 1, Integer::sum);
+        }
         await(
                 pendingSubscription,
                 wanted.interest(edge),
@@ -240,6 +265,7 @@ public final class Subscriptions {
 
     private void serve(Subscription subscription) {
         Subscription previous = table.put(subscription);
+        markChanged(subscription.key());
         if (previous != null) {
             release(previous);
         }
@@ -286,10 +312,33 @@ public final class Subscriptions {
         }
     }
 
-    /** Whether each interest of the client is active, or refused by the resolver. */
-    public boolean areSettled(String client) {
-        return table.ofClient(client).stream()
-                .allMatch(subscription -> interests.isSettled(subscription.interest(edge)));
+    /**
+     * Returns whether each interest of the client is active, or refused by the resolver.
+     *
+     * @param wake if the result is false, receives the client id when it is time to ask again. It must not call this class.
+     */
+    public boolean awaitSettled(String client, Consumer<String> wake) {
+        return awaitSettled(
+                table.ofClient(client).stream().map(each -> each.interest(edge)), new Watcher(client, wake));
+    }
+
+    /** Interests settle roughly in the order of their requests, so the last unsettled one is watched. */
+    private boolean awaitSettled(Stream<Interest> awaited, Watcher watcher) {
+        Optional<Interest> last =
+                awaited.filter(each -> !interests.isSettled(each)).reduce((earlier, later) -> later);
+        last.ifPresent(interest -> interests.whenSettled(interest, watcher));
+        return last.isEmpty();
+    }
+
+    /** Like {@link #awaitSettled}, but waits until the areas of all subscriptions are {@linkplain #isAreaKnown known}. */
+    public boolean awaitAreasKnown(String client, Consumer<String> wake) {
+        return awaitSettled(table.ofClient(client).stream().flatMap(this::missingAreas), new Watcher(client, wake));
+    }
+
+    private Stream<Interest> missingAreas(Subscription subscription) {
+        return subscription.constraint().resolvedAreas().keySet().stream()
+                .filter(id -> table.resolvedArea(id) == null)
+                .map(this::areaInterest);
     }
 
     /** Whether the interest of each of the client's subscriptions that match the topic name is active or refused. */
@@ -301,8 +350,7 @@ public final class Subscriptions {
 
     /** Whether the resolver has answered for the subscription's {@code ENTITY} geofence and moving stage, if any. */
     public boolean isAreaKnown(Subscription subscription) {
-        return subscription.constraint().resolvedAreas().keySet().stream()
-                .allMatch(id -> table.resolvedArea(id) != null || interests.isSettled(areaInterest(id)));
+        return missingAreas(subscription).allMatch(interests::isSettled);
     }
 
     /** Whether a subscription, active or pending, needs the area with this id. */
@@ -352,6 +400,7 @@ public final class Subscriptions {
             Subscription subscription = table.remove(key);
             if (subscription != null) {
                 removed.add(subscription);
+                markChanged(key);
                 release(subscription);
             }
         }
@@ -361,16 +410,33 @@ public final class Subscriptions {
     /** Removes the active and pending subscriptions of a session that has ended. Returns the active ones. */
     public List<Subscription> removeClient(String client) {
         abortAllOf(client);
-        return remove(table.ofClient(client).stream().map(Subscription::key).toList());
+        List<Subscription> removed =
+                remove(table.ofClient(client).stream().map(Subscription::key).toList());
+        changed.remove(client);
+        return removed;
+    }
+
+    private void markChanged(Subscription.Key key) {
+        changed.computeIfAbsent(key.client(), client -> new LinkedHashSet<>(2)).add(key);
+    }
+
+    /** Returns the keys of the session's subscriptions that were added, replaced or removed since the last call. */
+    public Set<Subscription.Key> takeChanged(String client) {
+        return Objects.requireNonNullElse(changed.remove(client), Set.of());
     }
 
     /** Aborts the pending subscriptions of a client whose connection has ended. */
     public void abortAllOf(String client) {
-        for (PendingSubscription pendingSubscription : List.copyOf(pending)) {
-            if (pendingSubscription.client().equals(client)) {
-                abort(pendingSubscription, "the client is gone");
-            }
-        }
+        pendingOf(client).forEach(each -> abort(each, "the client is gone"));
+    }
+
+    /** Continues with the subscriptions that have waited for the client's session to catch up. */
+    public void caughtUp(String client) {
+        pendingOf(client).stream().filter(each -> each.state == State.ACTIVE).forEach(this::ready);
+    }
+
+    private List<PendingSubscription> pendingOf(String client) {
+        return List.copyOf(pending.getOrDefault(client, Set.of()));
     }
 
     /** Sets the generations in which every interest must be active. */
@@ -404,22 +470,17 @@ public final class Subscriptions {
     /** Retries overdue requests, and refuses the pending subscriptions that have timed out. */
     public void tick(long now) {
         interests.tick(now);
-        for (PendingSubscription pendingSubscription : List.copyOf(pending)) {
-            if (pendingSubscription.state == State.ACTIVE) {
-                activated(pendingSubscription);
-            }
-            if (pendingSubscription.state != State.READY && now >= pendingSubscription.deadline) {
-                String waiting = pendingSubscription.state == State.ACTIVE
-                        ? "the session is catching up"
-                        : disclosed(pendingSubscription, interests.waitingFor(pendingSubscription.awaited()));
+        timeouts.takeDue(now, pendingSubscription -> {
+            String waiting = pendingSubscription.state == State.ACTIVE
+                    ? "the session is catching up"
+                    : disclosed(pendingSubscription, interests.waitingFor(pendingSubscription.awaited()));
 
-                refuse(
-                        pendingSubscription,
-                        ReasonCode.QUOTA_EXCEEDED,
-                        (pendingSubscription.wanted.neighborhood().hasMembers() ? "neighborhood" : "subscription")
-                                + " not active after " + pendingSubscription.timeout + " ms: " + waiting);
-            }
-        }
+            refuse(
+                    pendingSubscription,
+                    ReasonCode.QUOTA_EXCEEDED,
+                    (pendingSubscription.wanted.neighborhood().hasMembers() ? "neighborhood" : "subscription")
+                            + " not active after " + pendingSubscription.timeout + " ms: " + waiting);
+        });
     }
 
     public EdgeId edge() {
@@ -497,8 +558,7 @@ public final class Subscriptions {
         if (table.isAmbiguous(wanted) || (known != null && !(wanted.isShared() && known.equals(wanted.group())))) {
             return true;
         }
-        return wanted.isShared()
-                && pending.stream().anyMatch(other -> !other.wanted.isShared() && other.wanted.handle() == handle);
+        return wanted.isShared() && pendingHandles.containsKey(handle);
     }
 
     private void activated(PendingSubscription pendingSubscription) {
@@ -514,6 +574,7 @@ public final class Subscriptions {
     private void ready(PendingSubscription pendingSubscription) {
         if (pendingSubscription.state != State.DONE) {
             pendingSubscription.state = State.READY;
+            timeouts.remove(pendingSubscription);
             pendingSubscription.outcome.ready();
         }
     }
@@ -528,9 +589,17 @@ public final class Subscriptions {
     }
 
     private void finish(PendingSubscription pendingSubscription) {
-        pendingSubscription.state = State.DONE;
-        if (!pending.remove(pendingSubscription)) {
+        if (pendingSubscription.state == State.DONE) {
             throw new IllegalStateException("already done: " + pendingSubscription.wanted);
+        }
+        pendingSubscription.state = State.DONE;
+        pending.computeIfPresent(
+                pendingSubscription.client(),
+                (client, all) -> all.remove(pendingSubscription) && all.isEmpty() ? null : all);
+        timeouts.remove(pendingSubscription);
+        if (pendingSubscription.hasCountedHandle) {
+            pendingHandles.computeIfPresent(
+                    pendingSubscription.wanted.handle(), (handle, count) -> count == 1 ? null : count - 1);
         }
         table.memory.add(sessions.userOf(pendingSubscription.client()), -pendingSubscription.reservedBytes);
         long bytes = pendingSubscription.wanted.bytes();

@@ -3,14 +3,13 @@ package io.hereabouts.bridge.will;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
+import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +78,7 @@ public final class Wills {
     private final Owner owner;
     private final EdgeMetrics metrics;
     private final Map<String, List<Entry>> byClient = new HashMap<>();
-    private final Set<Entry> delayed = new LinkedHashSet<>();
+    private final Deadlines<Entry> delayed = new Deadlines<>();
     private final SharedBudget memory = new SharedBudget(MAX_BYTES);
 
     public Wills(Publisher publisher, Owner owner, EdgeMetrics metrics) {
@@ -169,9 +168,9 @@ public final class Wills {
         find(client, State.SUSPENDED).forEach(this::remove);
     }
 
-    /** Publishes the wills whose delay is over. Takes time linear in the number of delayed wills. */
+    /** Publishes the wills whose delay is over. */
     public void tick(long now) {
-        delayed.stream().filter(entry -> entry.due <= now).toList().forEach(this::confirmAndPublish);
+        delayed.takeDue(now, this::confirmAndPublish);
     }
 
     /** Returns the wills to store with the client's session. */
@@ -203,7 +202,7 @@ public final class Wills {
     private void setState(Entry entry, State state) {
         entry.state = state;
         if (state == State.DELAYED) {
-            delayed.add(entry);
+            delayed.put(entry, entry.due);
         } else {
             delayed.remove(entry);
         }

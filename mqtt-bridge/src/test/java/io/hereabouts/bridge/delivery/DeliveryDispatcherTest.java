@@ -2,8 +2,10 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.bridge.subscription.Subscribing;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
@@ -11,6 +13,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
@@ -202,6 +205,37 @@ class DeliveryDispatcherTest {
 
         assertThat(edge.count("delivered")).isEqualTo(10_000);
         assertThat(dispatcher.lowestNeeded()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void shouldLetSessionsCatchUpWhileOthersKeepArriving() {
+        int crowd = 500;
+        for (int i = 0; i < 4 * crowd; i++) {
+            Publication publication =
+                    TestPublications.publication("t/" + i % crowd, "id", 1, "").build();
+            edge.log.append(OLD, i, publication, NeighborhoodId.EVERYWHERE.handle());
+        }
+        List<Outbox> moved = new ArrayList<>();
+
+        // One session arrives during each read, and the log is 20 reads long.
+        for (int i = 0; i < crowd; i++) {
+            subscriptions.restore(
+                    Subscription.plain(
+                            "c" + i,
+                            SubscribedFilter.parse("t/" + i),
+                            new Subscription.Options(1, false, false, 0, null)),
+                    0);
+            activate(i + 1L);
+            moved.add(new Outbox("c" + i, new Progress(OLD, i % 7, new Watermarks()), edge.outboxes()));
+            dispatcher.resume(moved.get(i));
+            dispatcher.catchUp();
+            edge.log.answerWaiting();
+        }
+
+        assertThat(moved.subList(0, crowd - 100))
+                .noneMatch(Outbox::isCatchingUp)
+                .allMatch(outbox -> outbox.waiting.size() == 4);
+        assertThat(Subscribing.listed(subscriptions)).isLessThan(5L * crowd);
     }
 
     private Outbox caughtUp(String client) {

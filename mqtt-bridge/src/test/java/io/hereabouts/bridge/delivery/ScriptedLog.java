@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -84,6 +85,11 @@ public final class ScriptedLog implements DeliveryLog {
             reads.remove().run();
         }
         return answered;
+    }
+
+    /** Completes only the reads and cuts that are waiting now. */
+    void answerWaiting() {
+        IntStream.range(0, reads.size()).forEach(i -> reads.remove().run());
     }
 
     @Override

@@ -77,10 +77,25 @@ class SubscribeHandlerTest {
 
     @Test
     void shouldPassOnTheMessagesOfAClientThatLeavesBeforeItsSuback() {
-        channel.writeInbound(subscribe(1), subscribe(2), publish(QoS.AT_LEAST_ONCE, 3));
+        channel.writeInbound(subscribe(1), new UNSUBSCRIBE(ImmutableList.of("t"), 2), publish(QoS.AT_LEAST_ONCE, 3));
 
         channel.finish();
 
+        assertThat(passedOn(channel)).containsExactly("PUBLISH 3");
+        assertThat(answers).hasSize(1);
+    }
+
+    @Test
+    void shouldPassOnConsecutiveSubscribesTogether() {
+        channel.writeInbound(subscribe(1), subscribe(2), publish(QoS.AT_LEAST_ONCE, 3), subscribe(4));
+        assertThat(answers).hasSize(2);
+
+        answers.remove().run();
+        assertThat(written(channel)).containsExactly("SUBACK 1");
+        assertThat(passedOn(channel)).isEmpty();
+
+        answers.remove().run();
+        assertThat(written(channel)).containsExactly("SUBACK 2");
         assertThat(passedOn(channel)).containsExactly("PUBLISH 3");
         assertThat(answers).hasSize(1);
     }

@@ -3,6 +3,8 @@ package io.hereabouts.bridge.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.subscription.Subscribing;
+import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
@@ -212,6 +214,22 @@ class HandOverSimulationTest {
         settle();
 
         assertThat(client.received).hasSize(10);
+    }
+
+    @Test
+    void shouldNotPassOverTheSubscriptionsOfAClientForEachSubscribe() {
+        start(1);
+        clients.clear();
+        SimulatedClient client = connectAndSubscribe(new SimulatedClient("c", kafka, random), "t/0");
+
+        for (int i = 1; i < 200; i++) {
+            client.subscribe("t/" + i);
+            runUntil(client::isIdle);
+        }
+
+        assertThat(Subscribing.listed(edges.get(0).subscriptions)).isLessThan(200);
+        assertThat(SubscriptionCodec.decode(stored().session("c", "").orElseThrow()))
+                .hasSize(200);
     }
 
     private SimulatedClient connectAndSubscribe(SimulatedClient client, String topicFilter) {

@@ -200,6 +200,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
             throw new AssertionError(e);
         }
         dispatcher.dispatchedUpTo(batch.next());
+        sessions.interestsChanged();
     }
 
     private Batch batch(TopicPartition of, long offset) {

@@ -30,4 +30,9 @@ public final class Subscribing {
             }
         };
     }
+
+    /** How many subscriptions were visited by passes over all subscriptions of a client. */
+    public static long listed(Subscriptions subscriptions) {
+        return subscriptions.table().listed;
+    }
 }

@@ -15,6 +15,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -346,7 +347,7 @@ class SubscriptionsTest {
         assertThat(log).containsExactly("request 2 b a");
 
         sessions.catchingUp("c", false);
-        subscriptions.tick(2);
+        subscriptions.caughtUp("c");
         assertThat(log).containsExactly("request 2 b a", "ready c");
     }
 
@@ -431,5 +432,27 @@ class SubscriptionsTest {
             subscriptions.appliedMoved();
         }
         assertThat(log).filteredOn(line -> line.startsWith("ready")).hasSize(1_001);
+    }
+
+    @Test
+    void shouldWakeOnlyTheClientsWhoseInterestsARouterHasApplied() {
+        int clients = 2_000;
+        List<String> woken = new ArrayList<>();
+        for (long i = 1; i <= clients; i++) {
+            subscriptions.restore(plain("c" + i, "t/" + i), 0);
+            subscriptions.resolved(i, 1, ReasonCode.SUCCESS, "", Map.of(0, i, 1, i));
+            assertThat(subscriptions.awaitSettled("c" + i, woken::add)).isFalse();
+        }
+
+        for (long i = 1; i <= clients; i++) {
+            woken.clear();
+            for (int partition = 0; partition < 2; partition++) {
+                subscriptions.applied(1, partition, 0, i);
+                subscriptions.appliedMoved();
+            }
+            assertThat(woken).containsExactly("c" + i);
+        }
+
+        assertThat(subscriptions.applied.lookups).isLessThan(20L * clients);
     }
 }

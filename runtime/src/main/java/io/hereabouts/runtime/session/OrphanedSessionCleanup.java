@@ -56,16 +56,12 @@ public final class OrphanedSessionCleanup {
     public int cleanUp(EdgeId edge, StoredSessions sessions) throws InterruptedException {
         List<Will> wills = new ArrayList<>();
         List<ProducerRecord<byte[], byte[]>> tombstones = new ArrayList<>();
-        for (String client : sessions.clients()) {
-            if (sessions.owner(client)
-                    .filter(owner -> owner.edge().equals(edge.value()))
-                    .isPresent()) {
-                sessions.lastWithCursor(client, "")
-                        .ifPresent(session -> wills.addAll(session.parts(SessionKey.WILL_PREFIX, Will.class)));
-                sessions.records(client).stream()
-                        .flatMap(claim -> claim.keys().stream())
-                        .forEach(key -> tombstones.add(new ProducerRecord<>(topics.sessions(), 0, key.bytes(), null)));
-            }
+        for (String client : sessions.clientsOf(edge.value())) {
+            sessions.lastWithCursor(client, "")
+                    .ifPresent(session -> wills.addAll(session.parts(SessionKey.WILL_PREFIX, Will.class)));
+            sessions.records(client).stream()
+                    .flatMap(claim -> claim.keys().stream())
+                    .forEach(key -> tombstones.add(new ProducerRecord<>(topics.sessions(), 0, key.bytes(), null)));
         }
         int published = publish(wills, edge);
         write(tombstones);

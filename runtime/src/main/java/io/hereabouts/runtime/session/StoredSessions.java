@@ -13,12 +13,15 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -46,6 +49,11 @@ public final class StoredSessions {
     private static final Logger LOG = LoggerFactory.getLogger(StoredSessions.class);
 
     private final Map<String, List<StoredClaim>> byClient = new HashMap<>();
+    private final Map<String, Set<String>> clientsByOwner = new HashMap<>();
+
+    /** By Kafka topic and offset, how many cursors {@linkplain StoredClaim#needs need} that offset. */
+    private final Map<String, NavigableMap<Long, Integer>> needed = new HashMap<>();
+
     private final Map<String, Checkpoint> checkpoints = new HashMap<>();
     private final Map<SessionKey, Upload> uploads = new ConcurrentHashMap<>();
 
@@ -58,7 +66,7 @@ public final class StoredSessions {
         StoredSessions registry = new StoredSessions();
         TopicReader.readAll(kafka, topics.sessions(), record -> registry.apply(record)
                 .filter(key -> !clients.test(key.client()))
-                .ifPresent(key -> registry.byClient.remove(key.client())));
+                .ifPresent(key -> registry.forget(key.client())));
         return registry;
     }
 
@@ -86,18 +94,55 @@ public final class StoredSessions {
     }
 
     private void apply(SessionKey key, byte @Nullable [] value) throws UndecodableException {
-        List<StoredClaim> claims = new ArrayList<>(records(key.client()));
-        StoredClaim claim = find(key.client(), key.claim()).orElseGet(() -> {
-            claims.add(new StoredClaim(key.client(), key.claim()));
-            return claims.get(claims.size() - 1);
-        });
+        String client = key.client();
+        boolean isClaim = key.part().equals(SessionKey.CLAIM);
+        String ownerBefore = isClaim ? ownerEdge(client) : null;
+        StoredClaim claim = find(client, key.claim()).orElseGet(() -> new StoredClaim(client, key.claim()));
+        boolean wasEmpty = claim.isEmpty();
+        Map<String, Long> neededBefore = claim.needs();
         claim.apply(key.part(), value);
-        claims.removeIf(StoredClaim::isEmpty);
-        if (claims.isEmpty()) {
-            byClient.remove(key.client());
-        } else {
-            byClient.put(key.client(), List.copyOf(claims));
+        if (!neededBefore.equals(claim.needs())) {
+            countNeeds(neededBefore, -1);
+            countNeeds(claim.needs(), 1);
         }
+        if (wasEmpty != claim.isEmpty()) {
+            List<StoredClaim> claims = new ArrayList<>(records(client));
+            claims.add(claim);
+            claims.removeIf(StoredClaim::isEmpty);
+            byClient.compute(client, (same, before) -> claims.isEmpty() ? null : List.copyOf(claims));
+        }
+        if (isClaim) {
+            changeOwner(client, ownerBefore, ownerEdge(client));
+        }
+    }
+
+    private void forget(String client) {
+        changeOwner(client, ownerEdge(client), null);
+        records(client).forEach(claim -> countNeeds(claim.needs(), -1));
+        byClient.remove(client);
+    }
+
+    private @Nullable String ownerEdge(String client) {
+        return owner(client).map(StoredClaim::edge).orElse(null);
+    }
+
+    private void changeOwner(String client, @Nullable String from, @Nullable String to) {
+        if (from != null) {
+            clientsByOwner.computeIfPresent(from, (edge, all) -> all.remove(client) && all.isEmpty() ? null : all);
+        }
+        if (to != null) {
+            clientsByOwner.computeIfAbsent(to, edge -> new HashSet<>()).add(client);
+        }
+    }
+
+    private void countNeeds(Map<String, Long> needs, int change) {
+        needs.forEach((topic, offset) -> {
+            NavigableMap<Long, Integer> offsets = needed.computeIfAbsent(topic, absent -> new TreeMap<>());
+            offsets.merge(offset, change, (count, more) -> count + more == 0 ? null : count + more);
+            if (offsets.isEmpty()) {
+                needed.remove(topic);
+            }
+        });
     }
 
     private void applyUpload(SessionKey key, ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
@@ -126,6 +171,16 @@ public final class StoredSessions {
         return Collections.unmodifiableSet(byClient.keySet());
     }
 
+    /** The ids of the edges that {@linkplain #owner own} a client id; a view. */
+    public Set<String> owningEdges() {
+        return Collections.unmodifiableSet(clientsByOwner.keySet());
+    }
+
+    /** Returns a copy of the client ids that an edge owns. */
+    public List<String> clientsOf(String edge) {
+        return List.copyOf(clientsByOwner.getOrDefault(edge, Set.of()));
+    }
+
     /** Returns all stored claims of a client, oldest first, including void claims and orphans. */
     public List<StoredClaim> records(String client) {
         return byClient.getOrDefault(client, List.of());
@@ -133,7 +188,12 @@ public final class StoredSessions {
 
     /** Returns the claim with this id among the client's {@link #records}. */
     public Optional<StoredClaim> find(String client, String id) {
-        return records(client).stream().filter(claim -> claim.id().equals(id)).findFirst();
+        for (StoredClaim claim : records(client)) {
+            if (claim.id().equals(id)) {
+                return Optional.of(claim);
+            }
+        }
+        return Optional.empty();
     }
 
     /**
@@ -212,14 +272,9 @@ public final class StoredSessions {
         return Collections.unmodifiableMap(checkpoints);
     }
 
-    /**
-     * The lowest offset of a Kafka topic that any cursor {@linkplain StoredClaim#needs needs}. Linear in the sessions.
-     */
+    /** The lowest offset of a Kafka topic that any cursor {@linkplain StoredClaim#needs needs}. */
     public OptionalLong lowestNeeded(String kafkaTopic) {
-        return byClient.values().stream()
-                .flatMap(List::stream)
-                .filter(claim -> claim.needs().containsKey(kafkaTopic))
-                .mapToLong(claim -> claim.needs().getOrDefault(kafkaTopic, 0L))
-                .min();
+        NavigableMap<Long, Integer> offsets = needed.get(kafkaTopic);
+        return offsets == null ? OptionalLong.empty() : OptionalLong.of(offsets.firstKey());
     }
 }

@@ -1,0 +1,64 @@
+package io.hereabouts.bridge.subscription;
+
+import static io.hereabouts.bridge.subscription.SampleSubscriptions.plain;
+import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SubscribeQueueTest {
+
+    @Test
+    void shouldExecuteTenThousandPacketsInElevenBatches() {
+        assertThat(batchSizes(IntStream.range(0, 10_000).mapToObj(i -> plain("c", "t/" + i))))
+                .hasSize(11)
+                .startsWith(1, 1_000);
+    }
+
+    @Test
+    void shouldExecuteAReplacementAfterTheSubscriptionThatItReplaces() {
+        assertThat(batchSizes(Stream.of("a", "b", "c", "b", "d").map(topic -> plain("c", topic))))
+                .containsExactly(1, 2, 2);
+    }
+
+    @Test
+    void shouldLetOnlyAFewNeighborhoodsShareADeadline() {
+        assertThat(batchSizes(
+                        IntStream.range(0, 12).mapToObj(Integer::toHexString).map(id -> wanted("c", "t", id, id))))
+                .containsExactly(1, 8, 3);
+    }
+
+    /** Sends each subscription in a packet of its own, and checks that the packets get their own verdicts in order. */
+    private static List<Integer> batchSizes(Stream<Subscription> packets) {
+        Deque<SubscribeQueue.Request> batches = new ArrayDeque<>();
+        var queue = new SubscribeQueue(batches::add);
+        List<List<Verdict>> expected = new ArrayList<>();
+        List<List<Verdict>> answered = new ArrayList<>();
+        packets.forEach(each -> {
+            expected.add(List.of(verdictOn(each)));
+            queue.add(new SubscribeQueue.Request(List.of(each), answered::add));
+        });
+        List<Integer> sizes = new ArrayList<>();
+        while (!batches.isEmpty()) {
+            SubscribeQueue.Request batch = batches.remove();
+            sizes.add(batch.wanted().size());
+            batch.suback()
+                    .accept(batch.wanted().stream()
+                            .map(SubscribeQueueTest::verdictOn)
+                            .toList());
+        }
+        assertThat(answered).isEqualTo(expected);
+        return sizes;
+    }
+
+    private static Verdict verdictOn(Subscription subscription) {
+        return new Verdict(ReasonCode.SUCCESS, subscription.key().toString());
+    }
+}
