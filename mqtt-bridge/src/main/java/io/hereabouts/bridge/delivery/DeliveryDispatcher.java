@@ -95,7 +95,8 @@ public final class DeliveryDispatcher {
             handles = interceptor.intercept(
                     routed, handles, isOfThisRun && routed.message().hops() == 0, now);
         }
-        List<Detected> events = outboxes.fanOut.detect(handles, routed, client -> isNext(outboxes.of(client), routed));
+        List<Detected> events =
+                outboxes.fanOut.detectLive(handles, routed, client -> isNext(outboxes.of(client), routed));
         List<Recipient> recipients = outboxes.fanOut.expand(handles, routed.message(), included, events);
         if (recipients.isEmpty() && handles.size() == delivery.getHandles().size()) {
             outboxes.metrics.ignored("no_subscription");

@@ -48,7 +48,7 @@ public final class FanOut {
         this.sessions = sessions;
         this.metrics = metrics;
         this.tests = new ExactTests(table, sessions, metrics, quotas);
-        this.events = new Events(metrics, Events.MAX_BYTES, sessions::userOf);
+        this.events = new Events(metrics, Events.MAX_BYTES, sessions::userOf, sessions::isCatchingUp);
         table.addListener(events);
     }
 
@@ -124,16 +124,25 @@ public final class FanOut {
     }
 
     /**
-     * Advances the event state of sessions by a delivery, and returns the resulting events.
+     * Advances the event state of some sessions by a delivery, and returns the resulting events.
      *
      * @param isNew whether the delivery is new to a client's session
      */
     List<Detected> detect(List<Long> handles, Routed routed, Predicate<String> isNew) {
+        return detect(handles, routed, /* isForAll= */ false, isNew);
+    }
+
+    /** Detects the events of a delivery that the edge's consumer offers to all sessions that are not catching up. */
+    List<Detected> detectLive(List<Long> handles, Routed routed, Predicate<String> isNew) {
+        return detect(handles, routed, /* isForAll= */ routed.message().geofence() == null, isNew);
+    }
+
+    private List<Detected> detect(List<Long> handles, Routed routed, boolean isForAll, Predicate<String> isNew) {
         Message message = routed.message();
         if (message.location() == null || events.isEmpty()) {
             return List.of();
         }
-        return events.detect(message.publication().getTopic(), handles, routed.fix(), (client, detection) -> {
+        return events.detect(message.publication().getTopic(), handles, routed.fix(), isForAll, (client, detection) -> {
             if (isNew.test(client) && isInside(client, message)) {
                 tests.detect(client, message, detection);
             }

@@ -636,7 +636,10 @@ public final class Outbox {
      */
     public boolean isLagging() {
         Copy oldest = oldest();
-        return isCatchingUp() || detectsEvents() || lost > 0 || (oldest != null && oldest.round != outboxes.round);
+        return isCatchingUp()
+                || outboxes.fanOut.events.needOwnCursor(client)
+                || lost > 0
+                || (oldest != null && oldest.round != outboxes.round);
     }
 
     /**

@@ -13,24 +13,22 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects events for the sessions of an edge. The state of a session depends only on the deliveries that the session
- * was offered. It is therefore stored with the session's cursor, and detection continues from there after a restart or
- * on another edge.
+ * Detects events for the sessions of an edge. The state of a session is stored with the session's cursor, and detection
+ * continues from there after a restart or on another edge.
  *
- * <p>A fix costs one lookup for each session and topic filter that it matches. This class does no I/O. Confined to the
- * edge loop.
+ * <p>A fix costs one lookup for each distinct topic filter that it matches, and a test for each geofence that it is in,
+ * leaves or crosses. Other sessions cost nothing. This class does no I/O. Confined to the edge loop.
  */
 public final class Events implements SubscriptionTable.DetectionListener {
 
@@ -53,18 +51,25 @@ public final class Events implements SubscriptionTable.DetectionListener {
     public record Preview(boolean hasEntered, boolean isLate, List<Event> events) {}
 
     private final Map<String, TrackLog> byClient = new HashMap<>();
-    private final TopicTree<Set<Tracker>> byFilter = new TopicTree<>();
+    private final TopicTree<TrackerGroup> byFilter = new TopicTree<>();
     private final EdgeMetrics metrics;
     private final long maxBytes;
     private final Function<String, @Nullable String> userOf;
+    private final Predicate<String> catchingUp;
     private long bytes;
 
     /**
      * @param maxBytes the memory limit. Beyond it, the oldest tracks are evicted from the largest sessions of the user
      *     who takes the most memory.
      * @param userOf gives the user of a client id; null without a security file
+     * @param catchingUp tells whether a client's session reads behind the edge's consumer
      */
-    public Events(EdgeMetrics metrics, long maxBytes, Function<String, @Nullable String> userOf) {
+    public Events(
+            EdgeMetrics metrics,
+            long maxBytes,
+            Function<String, @Nullable String> userOf,
+            Predicate<String> catchingUp) {
+        this.catchingUp = catchingUp;
         this.userOf = userOf;
         this.metrics = metrics;
         this.maxBytes = maxBytes;
@@ -72,12 +77,13 @@ public final class Events implements SubscriptionTable.DetectionListener {
 
     @Override
     public void put(Subscription subscription, @Nullable Area area) {
-        TrackLog log = byClient.computeIfAbsent(subscription.client(), client -> new TrackLog());
+        TrackLog log = byClient.computeIfAbsent(subscription.client(), client -> new TrackLog(client, catchingUp));
         log.trackers
                 .computeIfAbsent(subscription.topicFilter(), filter -> {
-                    Tracker tracker = new Tracker(log, subscription.client(), filter);
-                    byFilter.computeIfAbsent(filter, LinkedHashSet::new).add(tracker);
-
+                    TrackerGroup group =
+                            byFilter.computeIfAbsent(filter, () -> new TrackerGroup(filter, this::account));
+                    Tracker tracker = new Tracker(log, group, this::account);
+                    group.trackers.add(tracker);
                     return tracker;
                 })
                 .put(subscription, area);
@@ -93,9 +99,9 @@ public final class Events implements SubscriptionTable.DetectionListener {
             return;
         }
         log.forget(tracker);
-        bytes -= tracker.bytes();
-        Set<Tracker> same = Objects.requireNonNull(byFilter.get(filter));
-        if (same.remove(tracker) && same.isEmpty()) {
+        tracker.close();
+        if (tracker.group.trackers.isEmpty()) {
+            account(-tracker.group.fixes.bytes());
             byFilter.remove(filter);
         }
         if (log.trackers.remove(filter, tracker) && log.trackers.isEmpty()) {
@@ -117,34 +123,30 @@ public final class Events implements SubscriptionTable.DetectionListener {
      * Processes a fix, and returns its events in the order of {@link Event}.
      *
      * @param handles the handles in the delivery of the fix
-     * @param sessions receives each client id with a task, and must run the task if the fix is new to that session
+     * @param isForAll whether the fix is for all sessions that are not catching up. Otherwise the fix concerns every
+     *     session that detects {@code cross}, because the sessions cannot share it as the origin of a crossing.
+     * @param sessions receives the client id of each session that the fix concerns, with a task. It must run the task
+     *     if the fix is new to that session.
      */
-    public List<Detected> detect(String topic, List<Long> handles, Fix fix, BiConsumer<String, Runnable> sessions) {
+    public List<Detected> detect(
+            String topic, List<Long> handles, Fix fix, boolean isForAll, BiConsumer<String, Runnable> sessions) {
         List<Detected> detected = new ArrayList<>();
-        byFilter.forEachMatching(topic, same -> {
-            for (Tracker tracker : same) {
-                if (tracker.hasAnyHandle(handles)) {
-                    sessions.accept(tracker.client, () -> detect(tracker, handles, fix, detected));
-                }
+        BiConsumer<Tracker, Tracker.Offer> detection = (tracker, offer) -> sessions.accept(tracker.log.client, () -> {
+            if (!tracker.detect(offer, detected)) {
+                metrics.lateFix();
             }
+        });
+        byFilter.forEachMatching(topic, group -> {
+            group.offer(fix, handles, isForAll, detection);
+            evictIfFull();
         });
         detected.sort(Comparator.comparing(Detected::event));
         detected.forEach(each -> metrics.event(each.event()));
         return detected;
     }
 
-    private void detect(Tracker tracker, List<Long> handles, Fix fix, List<Detected> out) {
-        long others = bytes - tracker.bytes();
-        try {
-            if (!tracker.detect(fix, handles, out)) {
-                metrics.lateFix();
-            }
-        } finally {
-            bytes = others + tracker.bytes();
-            if (bytes > maxBytes) {
-                evict();
-            }
-        }
+    private void account(long change) {
+        bytes += change;
     }
 
     private record Share(TrackLog log, long bytes) {}
@@ -162,7 +164,10 @@ public final class Events implements SubscriptionTable.DetectionListener {
     }
 
     /** Evicts tracks until 5 % of the memory is free, so that the sessions rarely have to be ranked. */
-    private void evict() {
+    private void evictIfFull() {
+        if (bytes <= maxBytes) {
+            return;
+        }
         Map<@Nullable String, UserShare> byUser = new HashMap<>();
         byClient.forEach((client, log) -> byUser.computeIfAbsent(userOf.apply(client), user -> new UserShare())
                 .add(new Share(log, log.bytes())));
@@ -172,12 +177,10 @@ public final class Events implements SubscriptionTable.DetectionListener {
             UserShare user = users.remove();
             Share share = user.sessions.remove();
             Tracker tracker = Collections.max(share.log.trackers.values(), Comparator.comparingLong(Tracker::bytes));
-            for (int left = 1 + tracker.size() / 20; left > 0; left--) {
-                tracker.evict();
+            for (int evicted = tracker.evict(); evicted > 0; evicted--) {
                 metrics.trackEvicted();
             }
             Share rest = new Share(share.log, share.log.bytes());
-            bytes -= share.bytes - rest.bytes;
             user.bytes -= share.bytes;
             user.add(rest);
             users.add(user);
@@ -198,9 +201,20 @@ public final class Events implements SubscriptionTable.DetectionListener {
         return log != null && log.isOutdated();
     }
 
+    /**
+     * Whether the client's session must resume at its own cursor, because its stored state may lack later fixes.
+     * Otherwise the stored state is also valid at the edge's checkpoint, and the session needs no further writes.
+     */
+    public boolean needOwnCursor(String client) {
+        TrackLog log = byClient.get(client);
+        return log != null && log.needsOwnCursor();
+    }
+
     /** Encodes the state to store with the client's cursor; empty if the client has no subscription to events. */
     public Optional<Stored> encode(String client) {
-        return log(client).map(TrackLog::encode);
+        Optional<Stored> stored = log(client).map(TrackLog::encode);
+        evictIfFull();
+        return stored;
     }
 
     /**
@@ -211,11 +225,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
     public void restore(String client, Stored stored) throws UndecodableException {
         TrackLog log = byClient.get(client);
         if (log != null) {
-            try {
-                log.restore(stored);
-            } finally {
-                bytes += log.bytes();
-            }
+            log.restore(stored);
         }
     }
 

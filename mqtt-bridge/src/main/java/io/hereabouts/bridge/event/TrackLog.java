@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +42,13 @@ final class TrackLog {
 
     private record Undo(long offset, Track before) {}
 
+    final String client;
     final Map<TopicFilter, Tracker> trackers = new HashMap<>(2);
 
+    /** The number of the session's fences that detect {@code cross}. */
+    int detectingCross;
+
+    private final Predicate<String> catchingUp;
     private final Map<Long, byte[]> pages = new LinkedHashMap<>(2);
 
     /** The tracks that changed since the last page; null if the next {@link #encode} must write all tracks. */
@@ -50,14 +56,30 @@ final class TrackLog {
 
     private long nextPage;
     private long logged;
+
+    /** Whether reading the deliveries again from the stored cursor would duplicate events, or cause different ones. */
     private boolean outdated;
+
+    /** Whether the stored state would be wrong at a later offset than that of its cursor. */
+    private boolean unstored;
 
     /** The state of each track before each of its events. It is recorded only after {@link #retain} was called. */
     private final Deque<Undo> undo = new ArrayDeque<>(0);
 
     private long undoFrom = Long.MAX_VALUE;
 
+    /** @param catchingUp tells whether a client's session reads behind the edge's consumer */
+    TrackLog(String client, Predicate<String> catchingUp) {
+        this.client = client;
+        this.catchingUp = catchingUp;
+    }
+
+    boolean isCatchingUp() {
+        return catchingUp.test(client);
+    }
+
     void moved(Track track) {
+        unstored = true;
         if (recent != null && recent.add(track) && recent.size() > logged + MAX_RECENT) {
             recent = null;
         }
@@ -65,15 +87,21 @@ final class TrackLog {
 
     /** Records that the delivery at this offset has caused an event. */
     void caused(long offset, Track before) {
-        outdate();
+        outdated = true;
         if (undoFrom != Long.MAX_VALUE && undo.add(new Undo(offset, before)) && undo.size() > MAX_UNDO) {
             undoFrom = undo.remove().offset + 1;
         }
     }
 
-    /** Marks the stored cursor as outdated: resuming from it would duplicate events, or cause different ones. */
-    void outdate() {
+    /** Records a new area. If things are inside, restoring the session with the old area would make them exit. */
+    void areaChanged(boolean hasVisits) {
         outdated = true;
+        unstored |= hasVisits;
+    }
+
+    /** See {@link Events#needOwnCursor}. */
+    boolean needsOwnCursor() {
+        return unstored || detectingCross > 0;
     }
 
     boolean isOutdated() {
@@ -90,6 +118,7 @@ final class TrackLog {
     }
 
     Events.Stored encode() {
+        trackers.values().forEach(Tracker::copySharedFixes);
         Collection<Track> changed = recent;
         if (changed == null
                 || logged + changed.size()
@@ -111,6 +140,7 @@ final class TrackLog {
         }
         recent = new LinkedHashSet<>(changed);
         outdated = false;
+        unstored = false;
         return new Events.Stored(
                 new StoredEvents(nextPage - pages.size(), pages.size(), ByteBuffer.wrap(page(changed.iterator()))),
                 new LinkedHashMap<>(pages));
@@ -133,6 +163,7 @@ final class TrackLog {
         if (from < undoFrom) {
             return null;
         }
+        trackers.values().forEach(Tracker::copySharedFixes);
         Map<Map.Entry<Tracker, String>, Track> earlier = new HashMap<>();
         undo.forEach(each -> earlier.putIfAbsent(Map.entry(each.before.tracker, each.before.thing), each.before));
         Stream<Track> then = tracks().map(track -> earlier.getOrDefault(Map.entry(track.tracker, track.thing), track));
@@ -152,19 +183,19 @@ final class TrackLog {
         while (bytes < PAGE_BYTES && tracks.hasNext()) {
             Track track = tracks.next();
             List<StoredVisit> visits = new ArrayList<>(track.visits.size());
-            for (Visit visit : track.visits) {
+            for (Visit<Fence> visit : track.visits) {
                 if (!visit.fence().removed) {
                     visits.add(new StoredVisit(
                             index.applyAsInt(visit.fence().subscription.name().orElseThrow()), visit.millis()));
                 }
             }
             stored.add(new StoredTrack(
-                    index.applyAsInt(track.tracker.topicFilter.value()),
+                    index.applyAsInt(track.tracker.group.topicFilter.value()),
                     track.thing,
-                    track.lon,
-                    track.lat,
-                    track.time,
-                    track.time - track.plausible,
+                    track.last.lon(),
+                    track.last.lat(),
+                    track.last.time(),
+                    track.last.time() - track.last.plausible(),
                     visits));
             bytes += track.bytes();
         }
@@ -173,6 +204,7 @@ final class TrackLog {
 
     /** Restores the tracks, except the tracks and visits whose subscription no longer exists. */
     void restore(Events.Stored stored) throws UndecodableException {
+        unstored = true;
         nextPage = stored.cursor().getFirstPage() + stored.cursor().getPages();
         try {
             for (byte[] page : stored.pages().values()) {
@@ -190,19 +222,16 @@ final class TrackLog {
             if (tracker == null || !Location.isValid(stored.getLon(), stored.getLat())) {
                 continue;
             }
-            List<Visit> visits = new ArrayList<>();
+            List<Visit<Fence>> visits = new ArrayList<>();
             for (StoredVisit visit : stored.getVisits()) {
                 Fence fence = tracker.fences.get(page.getNames().get(visit.getSubscription()));
                 if (fence != null) {
-                    visits.add(new Visit(fence, visit.getMillis()));
+                    visits.add(new Visit<>(fence, visit.getMillis()));
                 }
             }
-            Track track = tracker.track(stored.getThing());
-            track.lon = stored.getLon();
-            track.lat = stored.getLat();
-            track.time = stored.getTime();
-            track.plausible = stored.getTime() - stored.getAhead();
-            tracker.visit(track, visits);
+            var last = new LastFix(
+                    stored.getLon(), stored.getLat(), stored.getTime(), stored.getTime() - stored.getAhead());
+            tracker.update(stored.getThing(), last, visits, /* isShared= */ false);
         }
     }
 

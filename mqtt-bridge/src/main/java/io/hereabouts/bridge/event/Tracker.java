@@ -1,37 +1,43 @@
 package io.hereabouts.bridge.event;
 
 import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.model.cost.TooComplexException;
-import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows moving things for the subscriptions to events that one session has on one topic filter. A fix costs time in
- * proportion to the fences that its thing is in or near, not to the number of all fences. The tracker uses no I/O and
- * no clock, so the same fixes always cause the same events. Confined to the edge loop.
+ * Keeps the state for the subscriptions to events that one session has on one topic filter, and applies the
+ * {@link EventRule} to it. A tracker gets only the fixes that concern it. It looks up the fixes that it has skipped in
+ * its {@link TrackerGroup}. Uses no I/O and no clock. Confined to the edge loop.
  */
 final class Tracker {
 
+    /**
+     * A fix that concerns a tracker.
+     *
+     * @param handles the handles in the delivery; fences with other handles are left unchanged
+     * @param near the tracker's fences that may cover the fix
+     * @param shared the state that the group is about to record for the thing; null if it does not record the fix
+     */
+    record Offer(Fix fix, List<Long> handles, List<Fence> near, @Nullable LastFix shared) {}
+
     final TrackLog log;
-    final String client;
-    final TopicFilter topicFilter;
+    final TrackerGroup group;
+
+    /** The shared fixes up to this number are from before the tracker existed. */
+    final long since;
 
     /** The fences, by the name of their subscription. */
     final Map<String, Fence> fences = new HashMap<>(2);
@@ -39,30 +45,37 @@ final class Tracker {
     /** How many fences are routed by each handle. */
     private final Map<Long, Integer> handles = new HashMap<>(2);
 
-    private final FenceIndex<Fence> index = new FenceIndex<>();
+    /** The fences that detect {@code cross}. The tracker's line may begin elsewhere than the line of its group. */
+    private final FenceIndex<Fence> withCross = new FenceIndex<>();
 
     /** The tracks without a visit, by thing. Both this map and {@link #inside} begin with the least recently used. */
     private final Map<String, Track> outside = new LinkedHashMap<>(2, 0.75f, true);
 
     private final Map<String, Track> inside = new LinkedHashMap<>(2, 0.75f, true);
+    private final LongConsumer memory;
     private int detectingCross;
-    private long bytes;
+    private long copiedUpTo;
+    private long trackBytes;
 
-    Tracker(TrackLog log, String client, TopicFilter topicFilter) {
+    /** @param memory receives each change of the memory of the tracks, in bytes */
+    Tracker(TrackLog log, TrackerGroup group, LongConsumer memory) {
         this.log = log;
-        this.client = client;
-        this.topicFilter = topicFilter;
+        this.group = group;
+        this.memory = memory;
+        this.since = group.fixes.nextNumber();
+        this.copiedUpTo = since;
     }
 
     void put(Subscription subscription, @Nullable Area area) {
         Fence fence = fences.compute(
                 subscription.name().orElseThrow(),
-                (name, before) -> before == null ? new Fence(subscription) : unlink(before));
+                (name, before) -> before == null ? new Fence(this, subscription) : unlink(before));
         fence.subscription = subscription;
         fence.area = area;
-        fence.entry = area == null ? null : index.add(area, fence);
+        fence.trackerEntry = area != null && fence.detects(Event.CROSS) ? withCross.add(area, fence) : null;
+        group.add(fence);
         count(fence, 1);
-        log.outdate();
+        log.areaChanged(!inside.isEmpty());
     }
 
     void remove(Subscription subscription) {
@@ -71,19 +84,24 @@ final class Tracker {
     }
 
     private Fence unlink(Fence fence) {
-        if (fence.entry != null) {
-            index.remove(fence.entry);
+        if (fence.trackerEntry != null) {
+            withCross.remove(fence.trackerEntry);
         }
+        group.remove(fence);
         count(fence, -1);
         return fence;
     }
 
     private void count(Fence fence, int sign) {
         handles.merge(fence.subscription.handle(), sign, (a, b) -> a + b == 0 ? null : a + b);
-        detectingCross += fence.detects(Event.CROSS) ? sign : 0;
+        if (fence.detects(Event.CROSS)) {
+            detectingCross += sign;
+            log.detectingCross += sign;
+            group.detectingCross.compute(since, (key, before) -> detectingCross > 0 ? this : null);
+        }
     }
 
-    /** Whether a delivery with these handles concerns one of this tracker's fences. */
+    /** Whether a delivery with these handles is for one of this tracker's fences. */
     boolean hasAnyHandle(List<Long> routed) {
         return !Collections.disjoint(handles.keySet(), routed);
     }
@@ -91,124 +109,172 @@ final class Tracker {
     /**
      * Processes a fix, and adds its events to {@code out}.
      *
-     * @param routed the handles in the delivery; fences with other handles are left unchanged
      * @return false if the fix was ignored, because it is older than the last fix of its thing
      * @throws TooComplexException if the tests take too much work; the fix then causes no event
      */
-    boolean detect(Fix fix, List<Long> routed, List<Detected> out) {
-        Track track = track(fix.thing());
-        if (track.isNewerThan(fix)) {
+    boolean detect(Offer offer, List<Detected> out) {
+        Fix fix = offer.fix();
+        Track before = stateOf(fix.thing());
+        if (before.last.isNewerThan(fix.time())) {
             return false;
         }
-        Track before = track.copy();
-        int reported = out.size();
+        LastFix next = before.last.advance(fix);
+        LastFix shared = offer.shared();
+        List<Visit<Fence>> visits = before.visits;
         try {
-            visit(track, visitsAfter(before, fix, track.advance(fix), routed, out));
-        } catch (TooComplexException e) {
-            // The track keeps its old visits, so the events of this unfinished fix must not be reported.
-            out.subList(reported, out.size()).clear();
-            throw e;
+            visits = visitsAfter(before, offer, out);
         } finally {
-            log.moved(track);
-        }
-        if (out.size() > reported) {
-            log.caused(fix.offset(), before);
+            // Using the group's object for an equal state saves memory.
+            log.moved(
+                    update(fix.thing(), shared != null && shared.equals(next) ? shared : next, visits, shared != null));
         }
         return true;
     }
 
-    /** Tests a fix against the fences, with one budget for all of them, and adds its events. */
-    private List<Visit> visitsAfter(Track before, Fix fix, long elapsed, List<Long> routed, List<Detected> out) {
-        WorkBudget budget = WorkBudget.forOneLocation();
-        Set<Fence> decided = new HashSet<>();
-        Predicate<Fence> isOpen = fence -> decided.add(fence) && routed.contains(fence.subscription.handle());
-        List<Visit> visits = new ArrayList<>();
-        for (Visit visit : before.visits) {
-            Fence fence = visit.fence();
-            if (fence.removed) {
-                continue;
-            }
-            boolean covered = fence.covers(fix.location(), budget);
-            if (!isOpen.test(fence)) {
-                visits.add(visit);
-            } else if (covered || fence.tolerates(fix, budget)) {
-                visits.add(visit.stay(elapsed, covered, out));
-            } else {
-                fence.report(Event.EXIT, false, out);
+    private List<Visit<Fence>> visitsAfter(Track before, Offer offer, List<Detected> out) {
+        Fix fix = offer.fix();
+        List<Visit<Fence>> tested = new ArrayList<>();
+        List<Visit<Fence>> after = new ArrayList<>();
+        for (Visit<Fence> visit : before.visits) {
+            if (!visit.fence().removed) {
+                (visit.fence().isRoutedBy(offer.handles()) ? tested : after).add(visit);
             }
         }
-        index.forEachCandidate(fix.location(), fence -> {
-            if (!decided.contains(fence) && fence.covers(fix.location(), budget) && isOpen.test(fence)) {
-                fence.report(Event.ENTER, true, out);
-                visits.add(new Visit(fence, 0).stay(0, true, out));
-            }
-        });
-        Location origin = detectingCross == 0 ? null : before.origin(fix);
+        List<Fence> candidates = new ArrayList<>(offer.near());
+        Location origin = detectingCross == 0 ? null : before.last.origin(fix);
         if (origin != null) {
-            index.forEachCandidate(origin, fix.location(), fence -> {
-                if (fence.detects(Event.CROSS)
-                        && isOpen.test(fence)
-                        && fence.isCrossedBy(origin, fix.location(), budget)) {
-                    fence.report(Event.CROSS, false, out);
+            withCross.forEachCandidate(origin, fix.location(), candidates::add);
+            candidates.removeIf(fence -> !fence.isRoutedBy(offer.handles()));
+        }
+        EventRule.Result<Fence> result = EventRule.apply(before.last, tested, fix, candidates);
+        result.events().forEach(each -> out.add(new Detected(each.fence().subscription, each.event(), each.covered())));
+        if (!result.events().isEmpty()) {
+            log.caused(fix.offset(), before);
+        }
+        after.addAll(result.visits());
+        return after;
+    }
+
+    /** See {@link Events#preview}. */
+    Events.Preview preview(Subscription subscription, Fix fix) {
+        Fence fence = Objects.requireNonNull(fences.get(subscription.name().orElseThrow()));
+        Track state = stateOf(fix.thing());
+        List<Visit<Fence>> visits =
+                state.visits.stream().filter(visit -> visit.fence() == fence).toList();
+        if (state.last.isNewerThan(fix.time())) {
+            return new Events.Preview(!visits.isEmpty(), true, List.of());
+        }
+        EventRule.Result<Fence> result = EventRule.apply(state.last, visits, fix, List.of(fence));
+        return new Events.Preview(
+                !visits.isEmpty(),
+                false,
+                result.events().stream().map(EventRule.Occurrence::event).toList());
+    }
+
+    /** Returns a copy of a thing's track that includes the fixes which this tracker has skipped. */
+    private Track stateOf(String thing) {
+        Track own = find(thing);
+        LastFix last = own == null ? LastFix.NONE : own.last;
+        SharedFixes.Entry shared = group.fixes.get(thing);
+        return new Track(
+                this,
+                thing,
+                shared != null && supersedes(shared, own) ? shared.last : last,
+                own == null ? List.of() : own.visits);
+    }
+
+    /** Whether a shared fix was for this session, and replaces the last fix of its own track. */
+    private boolean supersedes(SharedFixes.Entry shared, @Nullable Track own) {
+        return (own == null || !(own.followed || own.last.isNewerThan(shared.last.time())))
+                && shared.number > since
+                && hasAnyHandle(shared.handles)
+                && !log.isCatchingUp();
+    }
+
+    /**
+     * Prepares the tracks for being stored. A crossing can begin at any fix, and the shared fixes stay on this edge. A
+     * tracker that detects {@code cross} therefore copies the fixes that it has skipped since the last call.
+     */
+    void copySharedFixes() {
+        if (detectingCross > 0) {
+            group.fixes.forEachAfter(copiedUpTo, shared -> {
+                if (supersedes(shared, find(shared.thing))) {
+                    log.moved(update(shared.thing, shared.last, List.of(), /* isShared= */ true));
                 }
             });
+            copiedUpTo = group.fixes.nextNumber();
         }
-        return visits;
     }
 
-    /** See {@link Events#preview}. The fix is applied to a temporary tracker. */
-    Events.Preview preview(Subscription subscription, Fix fix) {
-        String name = subscription.name().orElseThrow();
-        Fence fence = Objects.requireNonNull(fences.get(name));
-        Tracker trial = new Tracker(new TrackLog(), client, topicFilter);
-        trial.put(subscription, fence.area);
-        Track track = trial.track(fix.thing());
-        Track known = inside.getOrDefault(fix.thing(), outside.getOrDefault(fix.thing(), track));
-        track.takeLastFixOf(known);
-        trial.visit(
-                track,
-                known.visits.stream()
-                        .filter(visit -> visit.fence() == fence)
-                        .map(visit -> new Visit(Objects.requireNonNull(trial.fences.get(name)), visit.millis()))
-                        .toList());
-        boolean hasEntered = !track.visits.isEmpty();
-        List<Detected> detected = new ArrayList<>();
-        boolean isLate = !trial.detect(fix, List.of(subscription.handle()), detected);
-        return new Events.Preview(
-                hasEntered, isLate, detected.stream().map(Detected::event).toList());
-    }
-
-    /** Returns the track of a thing, and creates it if necessary. */
-    Track track(String thing) {
+    private @Nullable Track find(String thing) {
         Track track = inside.get(thing);
-        return track != null
-                ? track
-                : outside.computeIfAbsent(thing, absent -> {
-                    Track first = new Track(this, thing);
-                    bytes += first.bytes();
-                    return first;
-                });
+        return track != null ? track : outside.get(thing);
     }
 
-    /** Sets the visits of a track, and moves the track between {@link #inside} and {@link #outside} accordingly. */
-    void visit(Track track, List<Visit> visits) {
+    /**
+     * Sets the state of a thing, and returns its track.
+     *
+     * @param isShared whether the group has the same last fix, and can therefore find the next crossing
+     */
+    Track update(String thing, LastFix last, List<Visit<Fence>> visits, boolean isShared) {
+        Track track = find(thing);
+        if (track == null) {
+            track = new Track(this, thing, last, List.of());
+            outside.put(thing, track);
+        } else {
+            account(-track.bytes());
+        }
         if (track.visits.isEmpty() != visits.isEmpty()) {
             (visits.isEmpty() ? inside : outside).remove(track.thing);
             (visits.isEmpty() ? outside : inside).put(track.thing, track);
         }
-        bytes -= track.bytes();
+        track.last = last;
         track.visit(visits);
-        bytes += track.bytes();
+        account(track.bytes());
+        group.setFollowed(track, !visits.isEmpty() || (detectingCross > 0 && !isShared));
+        return track;
     }
 
-    /** Evicts the oldest track. Tracks outside all fences go first, because evicting a visit loses its exit event. */
-    void evict() {
-        if (outside.isEmpty()) {
-            log.rewrite();
+    /**
+     * Evicts a twentieth of the things, the oldest first. Visits go last, because evicting a visit loses
+     * its exit event. Returns the number of evicted things.
+     */
+    int evict() {
+        int shared = paysForSharedFixes() ? group.fixes.size() : 0;
+        int count = 1 + (size() + shared) / 20;
+        for (int i = 0; i < count; i++) {
+            if (!outside.isEmpty()) {
+                evictOldest(outside);
+            } else if (shared-- > 0) {
+                group.fixes.evict();
+            } else {
+                log.rewrite();
+                evictOldest(inside);
+            }
         }
-        Iterator<Track> oldest = (outside.isEmpty() ? inside : outside).values().iterator();
-        bytes -= oldest.next().bytes();
+        return count;
+    }
+
+    private void evictOldest(Map<String, Track> tracks) {
+        Iterator<Track> oldest = tracks.values().iterator();
+        release(oldest.next());
         oldest.remove();
+    }
+
+    /** Leaves the group, after the last fence has been removed. */
+    void close() {
+        tracks().forEach(this::release);
+        group.trackers.remove(this);
+    }
+
+    private void release(Track track) {
+        group.setFollowed(track, false);
+        account(-track.bytes());
+    }
+
+    private void account(long change) {
+        trackBytes += change;
+        memory.accept(change);
     }
 
     /** Returns all tracks, beginning with the tracks that are inside a fence. */
@@ -220,7 +286,13 @@ final class Tracker {
         return inside.size() + outside.size();
     }
 
+    /** The estimated memory that is charged to this tracker, in bytes. */
     long bytes() {
-        return bytes;
+        return trackBytes + (paysForSharedFixes() ? group.fixes.bytes() : 0);
+    }
+
+    /** The oldest tracker of a group is charged for the shared fixes, because it is the only one that uses them all. */
+    private boolean paysForSharedFixes() {
+        return group.trackers.iterator().next() == this;
     }
 }

@@ -129,8 +129,8 @@ class EventsTest {
     }
 
     @Test
-    void shouldExitOnlyTheOneOf880FencesAndOnlyTheOneVehicle() {
-        IntStream.range(0, 880).forEach(i -> fence("f" + i, i * 1_000, 100, "enter,exit"));
+    void shouldExitOnlyTheOneOf10000FencesAndOnlyTheOneVehicle() {
+        IntStream.range(0, 10_000).forEach(i -> fence("f" + i, i * 1_000, 100, "enter,exit"));
         assertThat(fix(7_000, 0)).containsExactly("enter f7");
         assertThat(fix("other", at(7_000, 0), 0, 0)).containsExactly("enter f7");
         assertThat(fix(7_500, 1)).containsExactly("exit f7");
@@ -288,7 +288,8 @@ class EventsTest {
 
     /** The user of a client is the first letter of its id. */
     private Events events(long maxBytes) {
-        Events next = new Events(new EdgeMetrics(EdgeId.of("e"), meters), maxBytes, client -> client.substring(0, 1));
+        Events next = new Events(
+                new EdgeMetrics(EdgeId.of("e"), meters), maxBytes, client -> client.substring(0, 1), client -> false);
         table.addListener(next);
         return next;
     }
@@ -329,7 +330,7 @@ class EventsTest {
 
     private List<String> fix(String thing, Location location, double accuracy, long time) {
         Fix fix = new Fix(thing, location, accuracy, (ARRIVAL + time) * 1_000, ARRIVAL * 1_000, offset++);
-        return events.detect("t", List.of(Region.EARTH.id().handle()), fix, (client, work) -> work.run()).stream()
+        return events.detect("t", List.of(Region.EARTH.id().handle()), fix, true, (client, work) -> work.run()).stream()
                 .map(each -> each.event() + " " + each.subscription().name().orElseThrow())
                 .toList();
     }

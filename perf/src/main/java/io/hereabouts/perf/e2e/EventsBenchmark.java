@@ -118,7 +118,10 @@ final class EventsBenchmark extends Benchmark {
     /** In this process, with the vehicle's id, and the pages that a persistent session keeps. */
     private static double heapPerVehicle() {
         Events events = new Events(
-                new EdgeMetrics(EdgeId.of("e"), new SimpleMeterRegistry()), Events.MAX_BYTES, client -> null);
+                new EdgeMetrics(EdgeId.of("e"), new SimpleMeterRegistry()),
+                Events.MAX_BYTES,
+                client -> null,
+                client -> false);
         Constraint constraint = Constraint.of(
                 null, Region.EARTH.id(), "", fence(0), null, new Detection(Set.of(Event.ENTER, Event.EXIT), 0, 0));
         Subscription subscription = new Subscription(
@@ -135,6 +138,7 @@ final class EventsBenchmark extends Benchmark {
                     "buses",
                     List.of(subscription.handle()),
                     new Fix("bus/" + number, center(0), 0, now, now, number),
+                    /* isForAll= */ true,
                     (client, detection) -> detection.run());
         }
         events.encode(subscription.client());

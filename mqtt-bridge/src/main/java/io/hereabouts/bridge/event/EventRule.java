@@ -1,0 +1,125 @@
+package io.hereabouts.bridge.event;
+
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Detection;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.model.geofence.Location;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which events one fix of one moving thing causes. {@link #apply} is a pure function of the thing's state, the
+ * fix and the geofences. It knows nothing of sessions or storage, and uses no clock.
+ *
+ * @param <F> the caller's type for a geofence
+ */
+final class EventRule<F extends EventRule.Watched> {
+
+    /** A geofence, with the events that are wanted for it. */
+    interface Watched {
+        /** The current area; null while it is unknown. An unknown area covers nothing. */
+        @Nullable
+        Area area();
+
+        Detection detection();
+
+        default boolean detects(Event event) {
+            return detection().events().contains(event);
+        }
+    }
+
+    /**
+     * An event at a geofence.
+     *
+     * @param covered whether the fix is inside the geofence
+     */
+    record Occurrence<F>(F fence, Event event, boolean covered) {}
+
+    /** The visits of a thing after a fix, and the events of that fix. */
+    record Result<F>(List<Visit<F>> visits, List<Occurrence<F>> events) {}
+
+    private final Fix fix;
+    private final WorkBudget budget = WorkBudget.forOneLocation();
+    private final Result<F> result = new Result<>(new ArrayList<>(), new ArrayList<>());
+
+    private EventRule(Fix fix) {
+        this.fix = fix;
+    }
+
+    /**
+     * Applies a fix that is not {@linkplain LastFix#isNewerThan late}. Takes time in proportion to the visits and the
+     * candidates.
+     *
+     * @param visits the visits of the thing before the fix
+     * @param candidates at least the geofences that cover the fix, and the geofences that detect {@code cross} and
+     *     meet the line from its {@linkplain LastFix#origin origin}; may contain duplicates
+     * @throws TooComplexException if all tests together exceed the work for one location
+     */
+    static <F extends Watched> Result<F> apply(LastFix last, List<Visit<F>> visits, Fix fix, List<F> candidates) {
+        EventRule<F> rule = new EventRule<>(fix);
+        Set<F> decided = new HashSet<>();
+        for (Visit<F> visit : visits) {
+            decided.add(visit.fence());
+            rule.stayOrExit(visit, last.millisUntil(fix));
+        }
+        Location origin = last.origin(fix);
+        for (F fence : candidates) {
+            if (decided.add(fence)) {
+                rule.enterOrCross(fence, origin);
+            }
+        }
+        return rule.result;
+    }
+
+    private void stayOrExit(Visit<F> visit, long elapsed) {
+        Area area = visit.fence().area();
+        boolean covered = area != null && area.covers(fix.location(), budget);
+        double tolerance = Math.max(visit.fence().detection().hysteresis(), fix.accuracy());
+        if (covered || (area != null && tolerance > 0 && area.isNear(fix.location(), tolerance, budget))) {
+            stay(visit, elapsed, covered);
+        } else {
+            report(visit.fence(), Event.EXIT, false);
+        }
+    }
+
+    private void enterOrCross(F fence, @Nullable Location origin) {
+        Area area = fence.area();
+        if (area == null) {
+            return;
+        }
+        if (area.covers(fix.location(), budget)) {
+            report(fence, Event.ENTER, true);
+            stay(new Visit<>(fence, 0), 0, true);
+        } else if (origin != null
+                && fence.detects(Event.CROSS)
+                && area.isCrossedBy(origin, fix.location(), budget)
+                && !area.covers(origin, budget)) {
+            report(fence, Event.CROSS, false);
+        }
+    }
+
+    private void stay(Visit<F> visit, long elapsed, boolean covered) {
+        F fence = visit.fence();
+        if (covered) {
+            report(fence, Event.INSIDE, true);
+        }
+        if (visit.millis() == Visit.DWELT || !fence.detects(Event.DWELL)) {
+            result.visits.add(visit);
+        } else if (visit.millis() + elapsed < Math.round(fence.detection().dwell() * 1_000)) {
+            result.visits.add(new Visit<>(fence, visit.millis() + elapsed));
+        } else {
+            report(fence, Event.DWELL, covered);
+            result.visits.add(new Visit<>(fence, Visit.DWELT));
+        }
+    }
+
+    private void report(F fence, Event event, boolean covered) {
+        if (fence.detects(event)) {
+            result.events.add(new Occurrence<>(fence, event, covered));
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.hereabouts.bridge.event;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last fix of each moving thing, kept once for all trackers of a {@link TrackerGroup}. Fixes are numbered in the
+ * order of their deliveries, so that a tracker can ignore the fixes from before it existed. Confined to the edge loop.
+ */
+final class SharedFixes {
+
+    private static final int ENTRY_BYTES = 160;
+    private static final int HANDLE_BYTES = 20;
+
+    /** A thing's last fix. The entries are linked by hand, because Java 17 cannot read a linked map backwards. */
+    static final class Entry {
+        final String thing;
+        LastFix last = LastFix.NONE;
+
+        /** The handles in the delivery of the fix. */
+        List<Long> handles = List.of();
+
+        long number;
+        private Entry older = this;
+        private Entry newer = this;
+
+        private Entry(String thing) {
+            this.thing = thing;
+        }
+
+        private long bytes() {
+            return ENTRY_BYTES + 2L * thing.length() + (long) HANDLE_BYTES * handles.size();
+        }
+    }
+
+    private final Map<String, Entry> byThing = new HashMap<>(2);
+
+    /** Closes the entries to a ring: it follows the newest entry, and precedes the oldest one. */
+    private final Entry sentinel = new Entry("");
+
+    private final LongConsumer memory;
+    private long lastNumber;
+    private long bytes;
+
+    /** @param memory receives each change of {@link #bytes} */
+    SharedFixes(LongConsumer memory) {
+        this.memory = memory;
+    }
+
+    /** Returns a positive number that is above the numbers of all earlier fixes, and below those of all later fixes. */
+    long nextNumber() {
+        return ++lastNumber;
+    }
+
+    @Nullable
+    Entry get(String thing) {
+        return byThing.get(thing);
+    }
+
+    void put(String thing, LastFix last, List<Long> handles) {
+        Entry entry = byThing.get(thing);
+        if (entry == null) {
+            entry = new Entry(thing);
+            byThing.put(thing, entry);
+        } else {
+            unlink(entry);
+        }
+        Entry newest = sentinel.older;
+        entry.last = last;
+        // Most deliveries have the same handles, so sharing the list saves memory.
+        entry.handles = newest.handles.equals(handles) ? newest.handles : List.copyOf(handles);
+        entry.number = nextNumber();
+        entry.older = newest;
+        entry.newer = sentinel;
+        newest.newer = entry;
+        sentinel.older = entry;
+        account(entry.bytes());
+    }
+
+    /** Visits the entries with a higher number, in time proportional to their count. */
+    void forEachAfter(long number, Consumer<Entry> each) {
+        for (Entry entry = sentinel.older; entry.number > number; entry = entry.older) {
+            each.accept(entry);
+        }
+    }
+
+    /** Removes the oldest entry, which must exist. */
+    void evict() {
+        byThing.remove(sentinel.newer.thing);
+        unlink(sentinel.newer);
+    }
+
+    private void unlink(Entry entry) {
+        entry.older.newer = entry.newer;
+        entry.newer.older = entry.older;
+        account(-entry.bytes());
+    }
+
+    private void account(long change) {
+        bytes += change;
+        memory.accept(change);
+    }
+
+    int size() {
+        return byThing.size();
+    }
+
+    /** The estimated memory of the entries, in bytes. */
+    long bytes() {
+        return bytes;
+    }
+}
