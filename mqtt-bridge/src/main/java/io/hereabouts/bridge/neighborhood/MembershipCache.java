@@ -1,16 +1,16 @@
 package io.hereabouts.bridge.neighborhood;
 
+import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.Slice;
-import io.hereabouts.schemas.kafka.EpochVersionHeaders;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.FilterBytes;
 import io.hereabouts.schemas.record.SliceIds;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -20,32 +20,36 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members of some neighborhoods, read from the slices that resolvers write to the Kafka topic {@code filters}. For
- * each new neighborhood, the cache reads the topic of every generation again from its beginning. It keeps only the
- * slices of the followed neighborhoods. An older slice never replaces a newer one (by ownership epoch, then version).
- * Only the thread of the reader may change the cache; any thread may query it.
+ * The members of some neighborhoods, read from the slices that resolvers write to the Kafka topic {@code filters}. The
+ * cache reads that topic once, beginning when the first neighborhood is followed. For a further neighborhood it fetches
+ * only the slices that a {@link SliceIndex} names. An older slice never replaces a newer one (by ownership epoch, then
+ * version).
+ *
+ * <p>Only the thread of the reader may change the cache; any thread may query it.
  */
 public final class MembershipCache implements Membership {
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipCache.class);
 
+    private static final int RECENT_ENTRY_BYTES = 150;
+
+    private record RecentKey(int generation, SliceIndex.Ref ref) {}
+
     private record Place(int generation, int partition) {}
 
-    private record CachedSlice(long epoch, long version, Set<String> ids) {
-        boolean isAfter(CachedSlice other) {
-            return epoch > other.epoch || (epoch == other.epoch && version > other.version);
-        }
-    }
+    private record CachedSlice(SliceIndex.Ref ref, Set<String> ids) {}
 
     /**
      * The change that a new slice makes to a neighborhood.
@@ -55,6 +59,7 @@ public final class MembershipCache implements Membership {
      */
     public record Change(NeighborhoodId neighborhood, Set<String> entered, Set<String> left) {}
 
+    /** Has a key for each followed neighborhood. */
     private final Map<NeighborhoodId, Map<Place, CachedSlice>> slices = new ConcurrentHashMap<>();
 
     private final TopicReader reader;
@@ -62,71 +67,122 @@ public final class MembershipCache implements Membership {
     private final Supplier<Generations> generations;
     private final boolean reportsEntries;
 
-    /** The assigned partitions of {@code filters}, with their generations. */
-    private final Map<TopicPartition, Integer> partitions = new HashMap<>();
+    /** The index of each assigned generation, by the name of its Kafka topic. */
+    private final Map<String, SliceIndex> indexes = new HashMap<>();
 
-    /** The end offsets of {@code filters} when each neighborhood was added. Earlier slices are its initial state. */
-    private final Map<NeighborhoodId, Map<TopicPartition, Long>> addedAt = new HashMap<>();
+    /** The encoded slices that were read last. A neighborhood is usually followed just after it was resolved. */
+    private final LruCache<RecentKey, byte[]> recent;
+
+    /** The generations whose partitions are assigned; null until the first neighborhood is followed. */
+    private @Nullable Generations assigned;
+
+    /** The end offsets of {@code filters} when reading began. Earlier slices are the initial state. */
+    private Map<TopicPartition, Long> initialEnds = Map.of();
 
     /**
      * @param reader reads committed records; it may have other partitions, which stay assigned
-     * @param reportsEntries whether changes say which entities have entered. That needs end offsets, so a new
+     * @param reportsEntries whether changes say which entities have entered. That needs end offsets, so the first
      *     neighborhood then waits until every partition has a leader
+     * @param recentBytes the memory for recent slices of other neighborhoods, which then need no second fetch
      */
     public MembershipCache(
-            TopicReader reader, TopicCatalogue topics, Supplier<Generations> generations, boolean reportsEntries) {
+            TopicReader reader,
+            TopicCatalogue topics,
+            Supplier<Generations> generations,
+            boolean reportsEntries,
+            long recentBytes) {
         this.reportsEntries = reportsEntries;
         this.reader = reader;
         this.topics = topics;
         this.generations = generations;
+        this.recent = new LruCache<>(recentBytes, (key, value) -> RECENT_ENTRY_BYTES + value.length);
     }
 
-    /** The neighborhoods that the cache follows. */
-    public Set<NeighborhoodId> neighborhoods() {
-        return Set.copyOf(addedAt.keySet());
-    }
-
-    /** Sets the neighborhoods to follow, and applies a change of the generations. Call it before each poll. */
+    /** Sets the neighborhoods to follow, in linear time, and applies a change of the generations. */
     public void follow(Set<NeighborhoodId> wanted) {
-        Map<TopicPartition, Integer> next = wanted.isEmpty() ? Map.of() : topics.filterPartitions(generations.get());
-        boolean rewinds = !addedAt.keySet().containsAll(wanted);
-        if (rewinds || !next.equals(partitions)) {
-            Map<TopicPartition, Long> ends =
-                    rewinds && reportsEntries ? reader.consumer().endOffsets(next.keySet()) : Map.of();
-            Set<TopicPartition> assignment = new HashSet<>(reader.consumer().assignment());
-            assignment.removeAll(partitions.keySet());
-            assignment.addAll(next.keySet());
-            reader.assign(assignment);
-            if (rewinds) {
-                reader.seekToBeginning(next.keySet());
-            }
-            wanted.forEach(neighborhood -> addedAt.putIfAbsent(neighborhood, ends));
-            partitions.clear();
-            partitions.putAll(next);
-        }
-        addedAt.keySet().retainAll(wanted);
+        followGenerations();
         slices.keySet().retainAll(wanted);
-        slices.values()
-                .forEach(slice -> slice.keySet().removeIf(place -> !partitions.containsValue(place.generation())));
+        wanted.forEach(this::add);
     }
 
     /**
-     * Applies a record of {@code filters}, if it is a slice of a followed neighborhood and newer than the cached one.
+     * Follows one more neighborhood. Its members are complete when the reader has next reached the end of its
+     * partitions. All polled records must have been {@linkplain #apply applied} before this call.
      */
-    public Optional<Change> apply(ConsumerRecord<byte[], byte[]> record) {
-        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-        Integer generation = partitions.get(partition);
-        if (generation == null || !Keys.isSlice(record.key())) {
-            return Optional.empty();
+    public void add(NeighborhoodId neighborhood) {
+        if (assigned == null) {
+            Generations first = generations.get();
+            if (reportsEntries) {
+                initialEnds = reader.consumer()
+                        .endOffsets(topics.filterPartitions(first).keySet());
+            }
+            assign(first);
+        }
+        if (slices.putIfAbsent(neighborhood, new ConcurrentHashMap<>()) == null) {
+            indexes.values().forEach(index -> index.of(neighborhood).forEach(ref -> load(neighborhood, index, ref)));
+        }
+    }
+
+    private void load(NeighborhoodId neighborhood, SliceIndex index, SliceIndex.Ref ref) {
+        byte[] value = recent.get(new RecentKey(index.generation, ref));
+        if (value == null && !ref.deleted()) {
+            index.readAgain(ref);
+            return;
         }
         try {
+            Objects.requireNonNull(slices.get(neighborhood))
+                    .put(new Place(index.generation, ref.partition()), decode(ref, value));
+        } catch (UndecodableException e) {
+            LOG.warn("Skipping a slice of neighborhood {}: {}", neighborhood, e.getMessage());
+        }
+    }
+
+    /** Applies a change of the generations. Call this method or {@link #follow} before each poll. */
+    public void followGenerations() {
+        if (assigned != null && !assigned.equals(generations.get())) {
+            assign(generations.get());
+        }
+    }
+
+    private void assign(Generations next) {
+        Map<TopicPartition, Integer> partitions = topics.filterPartitions(next);
+        Set<TopicPartition> assignment = new HashSet<>(reader.consumer().assignment());
+        assignment.removeIf(partition -> indexes.containsKey(partition.topic()));
+        assignment.addAll(partitions.keySet());
+        reader.assign(assignment);
+        assigned = next;
+        partitions.forEach((partition, generation) ->
+                indexes.computeIfAbsent(partition.topic(), topic -> new SliceIndex(generation, topic, reader)));
+        Set<Integer> numbers = Set.copyOf(partitions.values());
+        indexes.values().removeIf(index -> !numbers.contains(index.generation));
+        slices.values().forEach(slice -> slice.keySet().removeIf(place -> !numbers.contains(place.generation())));
+    }
+
+    /** Applies a polled record of {@code filters}. Returns the change to a followed neighborhood, if there is one. */
+    public Optional<Change> apply(ConsumerRecord<byte[], byte[]> record) {
+        SliceIndex index = indexes.get(record.topic());
+        if (index == null) {
+            return Optional.empty();
+        }
+        SliceIndex.Reading reading = index.advance(record.partition(), record.offset());
+        if (reading == SliceIndex.Reading.DUPLICATE || !Keys.isSlice(record.key())) {
+            return Optional.empty();
+        }
+        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+        try {
             NeighborhoodId neighborhood = Keys.parseSlice(record.key());
-            Map<TopicPartition, Long> added = addedAt.get(neighborhood);
-            if (added == null) {
+            SliceIndex.Ref ref = SliceIndex.Ref.of(record);
+            index.put(neighborhood, ref);
+            if (!slices.containsKey(neighborhood)) {
+                if (!ref.deleted()) {
+                    recent.put(new RecentKey(index.generation, ref), record.value());
+                }
                 return Optional.empty();
             }
-            boolean initial = !reportsEntries || record.offset() < added.getOrDefault(partition, 0L);
-            return apply(neighborhood, new Place(generation, record.partition()), decode(record))
+            boolean initial = !reportsEntries
+                    || reading == SliceIndex.Reading.REQUESTED
+                    || record.offset() < initialEnds.getOrDefault(partition, 0L);
+            return apply(neighborhood, new Place(index.generation, record.partition()), decode(ref, record.value()))
                     .map(change -> initial ? new Change(neighborhood, Set.of(), change.left()) : change);
         } catch (UndecodableException e) {
             LOG.warn("Skipping the slice at offset {} of {}: {}", record.offset(), partition, e.getMessage());
@@ -135,9 +191,9 @@ public final class MembershipCache implements Membership {
     }
 
     private Optional<Change> apply(NeighborhoodId neighborhood, Place place, CachedSlice next) {
-        Map<Place, CachedSlice> ofNeighborhood = slices.computeIfAbsent(neighborhood, n -> new ConcurrentHashMap<>());
+        Map<Place, CachedSlice> ofNeighborhood = Objects.requireNonNull(slices.get(neighborhood));
         CachedSlice before = ofNeighborhood.get(place);
-        if (before != null && before.isAfter(next)) {
+        if (before != null && before.ref().isAfter(next.ref())) {
             return Optional.empty();
         }
         Set<String> ids = before == null ? Set.of() : before.ids();
@@ -199,20 +255,16 @@ public final class MembershipCache implements Membership {
         return all;
     }
 
-    private static CachedSlice decode(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
-        if (record.value() == null) {
-            // A tombstone without epoch and version, for example one written by hand, counts as older than any slice.
-            return new CachedSlice(
-                    EpochVersionHeaders.epoch(record.headers()).orElse(Long.MIN_VALUE),
-                    EpochVersionHeaders.version(record.headers()).orElse(Long.MIN_VALUE),
-                    Set.of());
+    private static CachedSlice decode(SliceIndex.Ref ref, byte @Nullable [] value) throws UndecodableException {
+        if (value == null) {
+            return new CachedSlice(ref, Set.of());
         }
-        Slice slice = Framing.decode(record.value(), Slice.class);
+        Slice slice = FilterBytes.slice(value);
         ByteBuffer packed = slice.getIds();
         byte[] bytes = new byte[packed.remaining()];
         packed.duplicate().get(bytes);
         Set<String> ids = new HashSet<>();
         SliceIds.decode(bytes, slice.getCount(), id -> ids.add(new String(id, StandardCharsets.UTF_8)));
-        return new CachedSlice(slice.getOwnerEpoch(), slice.getVersion(), ids);
+        return new CachedSlice(ref, ids);
     }
 }

@@ -53,6 +53,7 @@ final class RetainedReader {
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration WAITING = Duration.ofMillis(50);
     private static final long SWEEP_MILLIS = 60_000;
+    private static final long RECENT_SLICE_BYTES = 16L << 20;
 
     /** Time that a record of {@code retained} may take in addition to the publish timeout of its publication. */
     private static final Duration GRACE = Duration.ofSeconds(2);
@@ -83,9 +84,14 @@ final class RetainedReader {
     private final Deque<NeedsMembers> needMembers = new ArrayDeque<>();
     private @Nullable Barrier retainedBarrier;
     private @Nullable Barrier membersBarrier;
+    private boolean followsMembers;
     private long sweepAt;
     private long candidatesAt;
     private volatile Set<NeighborhoodId> followed = Set.of();
+
+    /** Whether {@link #followed} was set after the membership cache was last reconciled with it. */
+    private volatile boolean mustReconcile;
+
     private final AtomicBoolean idle = new AtomicBoolean();
 
     private RetainedReader(
@@ -106,7 +112,8 @@ final class RetainedReader {
         this.table = table;
         this.writer = writer;
         this.generations = generations;
-        this.members = new MembershipCache(reader, config.topics(), generations, /* reportsEntries= */ true);
+        this.members = new MembershipCache(
+                reader, config.topics(), generations, /* reportsEntries= */ true, RECENT_SLICE_BYTES);
         this.log = new RetainedLog(table, () -> metrics.ignored("undecodable"));
         this.graceMillis = config.edgeSettings().publishTimeout().plus(GRACE).toMillis();
         this.feed = new RetainedFeed(table, members, graceMillis);
@@ -150,6 +157,7 @@ final class RetainedReader {
     /** Sets the neighborhoods whose subscriptions receive the retained messages of entering entities. Thread-safe. */
     void follow(Set<NeighborhoodId> neighborhoods) {
         followed = Set.copyOf(neighborhoods);
+        mustReconcile = true;
     }
 
     /** A wake-up can abort any call of the consumer, so each step leaves a state from which the next poll can go on. */
@@ -215,13 +223,19 @@ final class RetainedReader {
     }
 
     private void passMembersBarrier(Predicate<Retained> routed) throws InterruptedException {
-        // A new neighborhood rewinds the consumer, so none is added while lookups wait for the end of filters.
-        members.follow(membersBarrier == null ? neededNeighborhoods() : members.neighborhoods());
+        members.followGenerations();
+        // A new neighborhood can rewind the consumer, so none is added while lookups wait for the end of filters.
+        if (membersBarrier == null && (mustReconcile || followsMembers == table.isEmpty())) {
+            members.follow(neededNeighborhoods());
+            mustReconcile = false;
+            followsMembers = !table.isEmpty();
+        }
         if (membersBarrier == null && table.isEmpty()) {
             while (!needMembers.isEmpty() && needMembers.element().until() <= loop.now()) {
                 needMembers.remove().lookup().requests().forEach(request -> request.searchNumber = 0);
             }
         } else if (membersBarrier == null && !needMembers.isEmpty()) {
+            needMembers.forEach(each -> each.lookup().neighborhoods().forEach(members::add));
             membersBarrier = barrier(
                     needMembers.stream().map(NeedsMembers::lookup).toList(),
                     reader.consumer().assignment());

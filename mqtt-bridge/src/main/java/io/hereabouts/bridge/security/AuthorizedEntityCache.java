@@ -102,8 +102,8 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         followed = wanted;
         if (members == null) {
             TopicReader reader = reader("filters");
-            MembershipCache cache =
-                    new MembershipCache(reader, config.topics(), generations, /* reportsEntries= */ false);
+            MembershipCache cache = new MembershipCache(
+                    reader, config.topics(), generations, /* reportsEntries= */ false, /* recentBytes= */ 0);
             members = cache;
             start(new TopicFollower(reader, () -> {
                 cache.follow(followed);

@@ -1,0 +1,134 @@
+package io.hereabouts.bridge.neighborhood;
+
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.avro.Slice;
+import io.hereabouts.schemas.kafka.EpochVersionHeaders;
+import io.hereabouts.schemas.record.FilterBytes;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Remembers where the newest slices of all neighborhoods are in one generation of the Kafka topic {@code filters}, and
+ * makes the consumer read single slices again. A {@code Resolved} cannot replace this index: it has the offsets of an
+ * interest, and the slices of a neighborhood that another edge already holds may be much older.
+ *
+ * <p>Takes about 200 bytes for each neighborhood, and 40 bytes for each slice. Confined to the thread of the reader.
+ */
+final class SliceIndex {
+
+    /** Identifies a slice or its tombstone in a partition. */
+    record Ref(int partition, long offset, long epoch, long version, boolean deleted) {
+
+        static Ref of(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
+            if (record.value() == null) {
+                // A tombstone without epoch and version, for example one written by hand, counts as older than any
+                // slice.
+                return new Ref(
+                        record.partition(),
+                        record.offset(),
+                        EpochVersionHeaders.epoch(record.headers()).orElse(Long.MIN_VALUE),
+                        EpochVersionHeaders.version(record.headers()).orElse(Long.MIN_VALUE),
+                        true);
+            }
+            Slice slice = FilterBytes.slice(record.value());
+            return new Ref(record.partition(), record.offset(), slice.getOwnerEpoch(), slice.getVersion(), false);
+        }
+
+        boolean isAfter(Ref other) {
+            return epoch > other.epoch || (epoch == other.epoch && version > other.version);
+        }
+    }
+
+    /** Why the consumer has returned a record. */
+    enum Reading {
+        /** The record has not been read before. */
+        FIRST,
+        /** {@link #readAgain} has asked for the record. */
+        REQUESTED,
+        /** The record has been read before, and was only fetched together with a requested one. */
+        DUPLICATE
+    }
+
+    private static final class Cursor {
+        final NavigableSet<Long> requested = new TreeSet<>();
+
+        /** All records before this offset have been read at least once. */
+        long indexedUpTo;
+
+        /** The lowest offset that the consumer can return next. */
+        long next;
+    }
+
+    final int generation;
+    private final String topic;
+    private final TopicReader reader;
+    private final Map<NeighborhoodId, List<Ref>> newest = new HashMap<>();
+    private final Map<Integer, Cursor> cursors = new HashMap<>();
+
+    SliceIndex(int generation, String topic, TopicReader reader) {
+        this.generation = generation;
+        this.topic = topic;
+        this.reader = reader;
+    }
+
+    /** The newest slice or tombstone of the neighborhood in each partition that has one. */
+    List<Ref> of(NeighborhoodId neighborhood) {
+        return newest.getOrDefault(neighborhood, List.of());
+    }
+
+    /** Records a slice, unless its partition has a newer one. A neighborhood with only tombstones is forgotten. */
+    void put(NeighborhoodId neighborhood, Ref next) {
+        List<Ref> refs = newest.computeIfAbsent(neighborhood, first -> new ArrayList<>(1));
+        refs.removeIf(ref -> ref.partition == next.partition && !ref.isAfter(next));
+        if (refs.stream().noneMatch(ref -> ref.partition == next.partition)) {
+            refs.add(next);
+        }
+        if (refs.stream().allMatch(Ref::deleted)) {
+            newest.remove(neighborhood);
+        }
+    }
+
+    /** Makes the consumer return a slice before any new record of its partition. Call it only between two polls. */
+    void readAgain(Ref ref) {
+        Cursor cursor = Objects.requireNonNull(cursors.get(ref.partition));
+        cursor.requested.add(ref.offset);
+        if (cursor.requested.first() == ref.offset) {
+            cursor.next = ref.offset;
+            reader.consumer().seek(new TopicPartition(topic, ref.partition), ref.offset);
+        }
+    }
+
+    /** Must be called for each polled record. Lets the consumer skip to the next requested or new record. */
+    Reading advance(int partition, long offset) {
+        Cursor cursor = cursors.computeIfAbsent(partition, first -> new Cursor());
+        if (offset < cursor.next) {
+            // The consumer was reset, because the Kafka topic was truncated or recreated.
+            cursor.indexedUpTo = 0;
+            cursor.requested.clear();
+            newest.values().forEach(refs -> refs.removeIf(ref -> ref.partition == partition));
+        }
+        cursor.next = offset + 1;
+        boolean isRequested = cursor.requested.contains(offset);
+        // Compaction may have removed a requested slice. A newer one then follows among the new records.
+        cursor.requested.headSet(offset, true).clear();
+        if (offset >= cursor.indexedUpTo) {
+            cursor.indexedUpTo = offset + 1;
+            return Reading.FIRST;
+        }
+        TopicPartition log = new TopicPartition(topic, partition);
+        long wanted = cursor.requested.isEmpty() ? cursor.indexedUpTo : cursor.requested.first();
+        if (wanted > reader.consumer().position(log)) {
+            reader.consumer().seek(log, wanted);
+        }
+        return isRequested ? Reading.REQUESTED : Reading.DUPLICATE;
+    }
+}
