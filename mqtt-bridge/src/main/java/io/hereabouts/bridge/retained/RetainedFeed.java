@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +32,6 @@ import java.util.function.Predicate;
  */
 final class RetainedFeed {
 
-    /** How many candidates of one key wait: the first, because it may be due soon, and the last. */
-    private static final int MAX_PER_KEY = 2;
-
     /** Bounds the work of the edge loop for a SUBSCRIBE with many overlapping topic filters. */
     private static final int MAX_SNAPSHOT_MESSAGES = 1_000_000;
 
@@ -48,22 +44,7 @@ final class RetainedFeed {
 
     private record Recent(RetainedRequest request, long until) {}
 
-    private record Arrival(NeighborhoodId neighborhood, Set<String> entities, long asOf, long until) {}
-
-    private static final class Candidate {
-        final Retained retained;
-        final Set<RetainedRequest> requests = new HashSet<>();
-        final Map<NeighborhoodId, Long> neighborhoods = new HashMap<>();
-
-        Candidate(Retained retained) {
-            this.retained = retained;
-        }
-
-        void merge(Candidate other) {
-            requests.addAll(other.requests);
-            other.neighborhoods.forEach((n, asOf) -> neighborhoods.merge(n, asOf, Math::max));
-        }
-    }
+    private record Arrival(NeighborhoodId neighborhood, List<String> entities, long asOf, long until) {}
 
     private final RetainedTable table;
     private final Membership members;
@@ -72,8 +53,12 @@ final class RetainedFeed {
     private final Deque<Recent> recent = new ArrayDeque<>();
     private final TopicTree<Deque<RetainedRequest>> recentByFilter = new TopicTree<>();
     private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>();
-    private final List<Arrival> arrivals = new ArrayList<>();
-    private final Map<RetainedKey, Deque<Candidate>> waiting = new LinkedHashMap<>();
+    private final Deque<Arrival> arrivals = new ArrayDeque<>();
+
+    /** The last of the {@link #arrivals} of each entity in each neighborhood. */
+    private final Map<String, Map<NeighborhoodId, Arrival>> arrivalsByEntity = new HashMap<>();
+
+    private final WaitingCandidates waiting = new WaitingCandidates();
 
     /** The requests that have no snapshot. They become candidates a few at a time, which bounds the memory. */
     private final Map<Subscription.Key, RetainedRequest> deferred = new LinkedHashMap<>();
@@ -115,7 +100,7 @@ final class RetainedFeed {
                 boolean mustWait =
                         request.replaces && retained.ref().appendedAt() > now - graceMillis && !routed.test(retained);
                 if (mustWait) {
-                    candidate(retained).requests.add(request);
+                    waiting.add(retained, request);
                 } else {
                     first.add(retained);
                 }
@@ -133,19 +118,11 @@ final class RetainedFeed {
     }
 
     private void searchDeferred(long now) {
-        if (deferred.isEmpty()) {
-            return;
-        }
-        long pairs = waiting.values().stream()
-                .flatMap(Deque::stream)
-                .mapToLong(each -> each.requests.size())
-                .sum();
-        for (var requests = deferred.values().iterator(); requests.hasNext() && pairs < MAX_WAITING_PAIRS; ) {
+        for (var requests = deferred.values().iterator(); requests.hasNext() && waiting.pairs() < MAX_WAITING_PAIRS; ) {
             RetainedRequest request = requests.next();
             requests.remove();
             for (Retained retained : matching(request.subscription, now)) {
-                candidate(retained).requests.add(request);
-                pairs++;
+                waiting.add(retained, request);
             }
         }
     }
@@ -175,35 +152,28 @@ final class RetainedFeed {
         recentByFilter.forEachMatching(retained.key().topic(), requests -> {
             for (RetainedRequest request : requests) {
                 if (isFor(request.subscription, retained)) {
-                    candidate(retained).requests.add(request);
+                    waiting.add(retained, request);
                 }
             }
         });
-        for (Arrival each : arrivals) {
-            if (each.entities().contains(entity)) {
-                candidate(retained).neighborhoods.merge(each.neighborhood(), each.asOf(), Math::max);
-            }
-        }
+        arrivalsByEntity
+                .getOrDefault(entity, Map.of())
+                .forEach((neighborhood, arrival) -> waiting.add(retained, neighborhood, arrival.asOf()));
     }
 
     /** Drops the candidates that a clear has superseded. */
     public void cleared(RetainedKey key, RetainedVersion clear) {
-        Deque<Candidate> ofKey = waiting.get(key);
-        if (ofKey != null) {
-            ofKey.removeIf(c -> c.retained.version().compare(clear, key) < 0);
-            if (ofKey.isEmpty()) {
-                waiting.remove(key);
-            }
-        }
+        waiting.remove(key, retained -> retained.version().compare(clear, key) < 0);
     }
 
     /** Makes candidates of the retained messages of entities that have entered a neighborhood. */
     public void entered(NeighborhoodId neighborhood, Set<String> entities, long now) {
-        Arrival arrival = new Arrival(neighborhood, Set.copyOf(entities), searches, now + graceMillis);
+        Arrival arrival = new Arrival(neighborhood, List.copyOf(entities), searches, now + graceMillis);
         arrivals.add(arrival);
         for (String entity : entities) {
+            arrivalsByEntity.computeIfAbsent(entity, first -> new HashMap<>(2)).put(neighborhood, arrival);
             for (Retained retained : table.ofEntity(entity)) {
-                candidate(retained).neighborhoods.merge(neighborhood, arrival.asOf(), Math::max);
+                waiting.add(retained, neighborhood, arrival.asOf());
             }
         }
     }
@@ -213,7 +183,15 @@ final class RetainedFeed {
         while (!recent.isEmpty() && recent.element().until() <= now) {
             endOldestGracePeriod();
         }
-        arrivals.removeIf(each -> each.until() <= now);
+        while (!arrivals.isEmpty() && arrivals.element().until() <= now) {
+            Arrival ended = arrivals.remove();
+            for (String entity : ended.entities()) {
+                arrivalsByEntity.computeIfPresent(entity, (same, ofEntity) -> {
+                    ofEntity.computeIfPresent(ended.neighborhood(), (id, last) -> last.until() <= now ? null : last);
+                    return ofEntity.isEmpty() ? null : ofEntity;
+                });
+            }
+        }
     }
 
     public boolean isWaiting() {
@@ -227,43 +205,10 @@ final class RetainedFeed {
      */
     public List<RetainedCandidate> due(Predicate<Retained> routed, long now) {
         searchDeferred(now);
-        List<Candidate> due = new ArrayList<>();
-        for (Iterator<Deque<Candidate>> all = waiting.values().iterator(); all.hasNext(); ) {
-            Deque<Candidate> ofKey = all.next();
-            Candidate last = null;
-            while (!ofKey.isEmpty() && routed.test(ofKey.getFirst().retained)) {
-                Candidate next = ofKey.removeFirst();
-                if (last != null) {
-                    next.merge(last);
-                }
-                last = next;
-            }
-            if (last != null && last.retained.expiresAt() > now) {
-                due.add(last);
-            }
-            if (ofKey.isEmpty()) {
-                all.remove();
-            }
-        }
-        return due.stream()
-                .sorted(Comparator.comparing(c -> c.retained, BY_POSITION))
-                .map(c -> new RetainedCandidate(c.retained, c.requests, c.neighborhoods))
+        return waiting.removeDue(routed).stream()
+                .filter(candidate -> candidate.retained().expiresAt() > now)
+                .sorted(Comparator.comparing(RetainedCandidate::retained, BY_POSITION))
                 .toList();
-    }
-
-    private Candidate candidate(Retained retained) {
-        Deque<Candidate> ofKey = waiting.computeIfAbsent(retained.key(), k -> new ArrayDeque<>(MAX_PER_KEY));
-        Candidate last = ofKey.peekLast();
-        if (last != null && last.retained.position().equals(retained.position())) {
-            return last;
-        }
-        Candidate next = new Candidate(retained);
-        if (last != null && ofKey.size() == MAX_PER_KEY) {
-            ofKey.removeLast();
-            next.merge(last);
-        }
-        ofKey.addLast(next);
-        return next;
     }
 
     /** A preselection. The edge loop makes the exact tests of geofences and content filters. */

@@ -11,6 +11,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -204,5 +205,18 @@ class RetainedFeedTest {
                     .allMatch(candidate -> candidate.requests().size() == clients);
         }
         assertThat(feed.isWaiting()).isFalse();
+    }
+
+    @Test
+    void shouldNotVisitTheCandidatesThatAreNotDue() {
+        IntStream.range(0, 1_000).forEach(i -> retain(kept("a/" + i, "in", i)));
+        subscribed(S);
+        List<Retained> tested = new ArrayList<>();
+
+        assertThat(feed.due(each -> tested.add(each) && each.position().offset() < 3, 0))
+                .hasSize(3);
+
+        assertThat(tested.size()).isLessThan(10);
+        assertThat(due(1_000)).hasSize(997);
     }
 }
