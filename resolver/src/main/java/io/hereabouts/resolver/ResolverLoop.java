@@ -27,7 +27,6 @@ import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -236,9 +235,7 @@ final class ResolverLoop implements PerGeneration.Part {
                 && StreamSupport.stream(records.spliterator(), false).anyMatch(InterestProcessor::needsWorld)) {
             catchUp(feed.get(), current);
         }
-        for (ConsumerRecord<byte[], byte[]> record : records) {
-            current.processor().process(record);
-        }
+        current.processor().process(records);
         current.processor().tick();
         applyBackpressure(current);
         commit(current);

@@ -35,7 +35,7 @@ record FiltersView(Map<String, Set<String>> byEpochVersion, Map<String, Set<Stri
         Map<String, Set<String>> compacted = new TreeMap<>();
         Map<String, long[]> epochVersions = new HashMap<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            if (Keys.isProbe(record.key()) || Keys.isOwner(record.key())) {
+            if (Keys.isProbe(record.key()) || Keys.isOwner(record.key()) || Keys.isBarrier(record.key())) {
                 continue;
             }
             String key = record.partition() + " " + new String(record.key(), StandardCharsets.UTF_8);

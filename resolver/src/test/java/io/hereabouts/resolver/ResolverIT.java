@@ -8,19 +8,28 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.schemas.avro.Barrier;
+import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.FilterPosition;
+import io.hereabouts.schemas.avro.InterestsPosition;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -111,18 +120,63 @@ class ResolverIT extends ResolverFixture {
     }
 
     @Test
-    void shouldWritePlainInterestsToEveryPartition() throws Exception {
+    void shouldWriteSharedPlainInterestsToEveryPartition() throws Exception {
         launch(Duration.ZERO);
-        Interest plain = new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse("air/#"), edge.id);
+        Interest plain =
+                new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse("air/#"), new ShareName("g"), edge.id);
 
         Resolved resolved = edge.answer(edge.send(plain, ""));
 
         assertThat(resolved.getPositions()).hasSize(PARTITIONS);
         assertThat(view().compacted()).hasSize(PARTITIONS).allSatisfy((key, ids) -> assertThat(key)
-                .contains("I|*|air/#|"));
+                .contains("I|*|$share/g/air/#|"));
 
         edge.leave(plain);
         await().untilAsserted(() -> assertThat(view().compacted()).isEmpty());
+    }
+
+    @Test
+    void shouldAnswerManyDirectInterestsWithFewBarriers() throws Exception {
+        int devices = 1_000;
+        List<Long> requests = IntStream.range(0, devices)
+                .mapToObj(i -> edge.send(plain("devices/" + i), ""))
+                .toList();
+        edge.flush();
+        try (KafkaProducer<byte[], byte[]> version1 = new KafkaProducer<>(kafka.producer("version-1"))) {
+            byte[] value = Framing.encode(new FilterInterest(1L, 1L, 1L));
+            version1.send(new ProducerRecord<>(topics.filters(), 0, Keys.filterInterest(plain("devices/0")), value))
+                    .get();
+        }
+
+        launch(Duration.ZERO);
+
+        Resolved last = edge.answer(requests.get(devices - 1));
+        assertThat(edge.answers.keySet()).isEqualTo(Set.copyOf(requests));
+        assertThat(last.getPositions()).hasSize(PARTITIONS);
+        List<ConsumerRecord<byte[], byte[]>> written = filters();
+        assertThat(written).hasSizeLessThan(10 * PARTITIONS);
+        assertThat(FiltersView.of(written).compacted())
+                .as("the record of version 1.0.0 is deleted")
+                .isEmpty();
+        int partition = Partitions.partitionOf(NeighborhoodId.EVERYWHERE, TestEdge.INTEREST_PARTITIONS);
+        long end = TestEdge.dump(kafka, topics.interests(), TestEdge.INTEREST_PARTITIONS).stream()
+                .filter(record -> record.partition() == partition)
+                .count();
+        assertThat(lastBarrier())
+                .isEqualTo(new Barrier(List.of(new InterestsPosition(partition, end)), List.of(edge.id.value())));
+
+        edge.leave(plain("devices/0"));
+        await().untilAsserted(() -> assertThat(lastBarrier())
+                .isEqualTo(new Barrier(List.of(new InterestsPosition(partition, end + 1)), List.of())));
+    }
+
+    private Interest plain(String topicFilter) {
+        return new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse(topicFilter), edge.id);
+    }
+
+    private Barrier lastBarrier() throws UndecodableException {
+        List<ConsumerRecord<byte[], byte[]>> records = filters();
+        return Framing.decode(records.get(records.size() - 1).value(), Barrier.class);
     }
 
     @Test
@@ -246,7 +300,7 @@ class ResolverIT extends ResolverFixture {
     void shouldBuryWhatItCannotRead() throws Exception {
         launch(Duration.ofMinutes(1));
         Interest interest = TestCity.interest(ZONE_55, "air/#", edge.id);
-        int right = io.hereabouts.schemas.kafka.Partitions.partitionOf(interest.neighborhood(), 12);
+        int right = Partitions.partitionOf(interest.neighborhood(), 12);
 
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("foreign"))) {
             byte[] nonsense = {1, 2, 3};

@@ -93,6 +93,10 @@ public final class TestEdge implements AutoCloseable {
         return requestId;
     }
 
+    void flush() {
+        producer.flush();
+    }
+
     void leave(Interest interest) {
         held.remove(interest);
         write(interest, null);

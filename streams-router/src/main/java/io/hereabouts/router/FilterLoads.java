@@ -37,6 +37,7 @@ final class FilterLoads implements AutoCloseable {
     private static final int MAX_READERS = 4;
 
     private final FilterLoader loader;
+    private final InterestFeed feed;
     private final EdgeTopics edges;
     private final RouterMetrics metrics;
     private final ExecutorService readers = readers();
@@ -48,8 +49,9 @@ final class FilterLoads implements AutoCloseable {
     /** @param next the offset of the first record that is not in the index */
     private record Read(FilterIndex index, long next) {}
 
-    FilterLoads(FilterLoader loader, EdgeTopics edges, RouterMetrics metrics) {
+    FilterLoads(FilterLoader loader, InterestFeed feed, EdgeTopics edges, RouterMetrics metrics) {
         this.loader = loader;
+        this.feed = feed;
         this.edges = edges;
         this.metrics = metrics;
     }
@@ -80,6 +82,8 @@ final class FilterLoads implements AutoCloseable {
         FutureTask<Read> begun = ahead.remove(partition);
         Read read = finish(begun == null ? reading(partition) : begun);
         long own = loader.takeOver(partition, owner, read.next(), into(read.index(), partition));
+        // This satisfies every barrier before the Owner record, including those that compaction has removed.
+        feed.awaitEnd();
         Duration took = Duration.ofNanos(System.nanoTime() - begin);
         metrics.loaded(took);
         LOG.info(
@@ -100,7 +104,7 @@ final class FilterLoads implements AutoCloseable {
 
     private FutureTask<Read> reading(int partition) {
         return new FutureTask<>(() -> {
-            FilterIndex index = new FilterIndex(MAX_REMOVALS, TOPIC_CACHE_BYTES, edges::isAlive);
+            FilterIndex index = new FilterIndex(MAX_REMOVALS, TOPIC_CACHE_BYTES, edges::isAlive, feed.interests());
             index.load();
             long next = loader.read(partition, into(index, partition));
             index.loaded();
@@ -132,7 +136,7 @@ final class FilterLoads implements AutoCloseable {
 
     private static FilterLoader.RecordSink into(FilterIndex index, Consumer<UndecodableException> skipped) {
         return (key, value, headers) -> {
-            if (key == null || Keys.isProbe(key) || Keys.isOwner(key)) {
+            if (key == null || Keys.isProbe(key) || Keys.isOwner(key) || Keys.isBarrier(key)) {
                 return;
             }
             try {

@@ -1,19 +1,25 @@
 package io.hereabouts.router;
 
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Applied;
+import io.hereabouts.schemas.avro.Barrier;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.streams.errors.TaskCorruptedException;
 import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies the live records of {@code filters} to the store, and notifies an edge when its interest is active:
@@ -22,6 +28,7 @@ import org.apache.kafka.streams.processor.api.RecordMetadata;
  */
 final class FilterProcessor implements Processor<byte[], byte[], byte[], Object> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(FilterProcessor.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     /**
@@ -32,6 +39,7 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
     private static final int TOMBSTONE_MINUTES = 10;
 
     private final int generation;
+    private final InterestFeed feed;
     private final EdgeTopics edges;
     private final RouterMetrics metrics;
     private ProcessorContext<byte[], Object> context;
@@ -39,8 +47,9 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
     private long lastOffset = -1;
 
     @SuppressWarnings("NullAway.Init") // Kafka Streams calls init first
-    FilterProcessor(int generation, EdgeTopics edges, RouterMetrics metrics) {
+    FilterProcessor(int generation, InterestFeed feed, EdgeTopics edges, RouterMetrics metrics) {
         this.generation = generation;
+        this.feed = feed;
         this.edges = edges;
         this.metrics = metrics;
     }
@@ -87,10 +96,16 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
                 }
                 return;
             }
+            if (Keys.isBarrier(key)) {
+                if (record.value() != null) {
+                    pass(Framing.decode(record.value(), Barrier.class), source, record.timestamp());
+                }
+                return;
+            }
             FilterRecords.ActiveInterest active =
                     FilterRecords.apply(store.index(), key, record.value(), record.headers());
-            if (active != null && !store.isFenced()) {
-                sendApplied(active, source, record.timestamp());
+            if (active != null) {
+                sendApplied(active.interest().edge(), active.requestId(), source, record.timestamp());
             }
         } catch (UndecodableException e) {
             metrics.deadLetter(DeadLetter.UNDECODABLE);
@@ -99,8 +114,36 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
         }
     }
 
-    private void sendApplied(FilterRecords.ActiveInterest active, RecordMetadata source, long timestamp) {
-        EdgeTopic topic = edges.of(active.interest().edge());
+    /**
+     * Waits until the router has the direct interests that a barrier stands for, then notifies their edges. There is
+     * rarely a wait, because the router reads {@code interests} at the same time as the resolver.
+     */
+    private void pass(Barrier barrier, RecordMetadata source, long timestamp) throws UndecodableException {
+        List<EdgeId> waiting;
+        try {
+            waiting = barrier.getEdges().stream().map(EdgeId::of).toList();
+        } catch (IllegalArgumentException e) {
+            throw new UndecodableException("barrier: " + e.getMessage());
+        }
+        // The load has satisfied the barriers before the Owner record.
+        if (source.offset() > store.owner()) {
+            try {
+                barrier.getPositions()
+                        .forEach(position -> feed.await(position.getPartition(), position.getEndOffset()));
+            } catch (TimeoutException e) {
+                // The task must not go on, because its next Applied would cover this barrier too.
+                LOG.warn("Reloading partition {}: {}", source.partition(), e.getMessage());
+                throw new TaskCorruptedException(Set.of(context.taskId()));
+            }
+        }
+        waiting.forEach(edge -> sendApplied(edge, /* requestId= */ 0, source, timestamp));
+    }
+
+    private void sendApplied(EdgeId edge, long requestId, RecordMetadata source, long timestamp) {
+        if (store.isFenced()) {
+            return;
+        }
+        EdgeTopic topic = edges.of(edge);
         if (!topic.exists() && !edges.checkExists(topic)) {
             metrics.edgeGone();
             return;
@@ -111,7 +154,7 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
                 .setOwner(store.owner())
                 .setOffset(source.offset())
                 .build());
-        byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(active.requestId()).array();
+        byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(requestId).array();
         context.forward(new Record<>(key, new AddressedValue(topic.name(), value), timestamp), RouterTopology.APPLIED);
         metrics.applied();
     }

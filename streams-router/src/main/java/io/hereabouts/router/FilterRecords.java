@@ -28,7 +28,7 @@ final class FilterRecords {
     record ActiveInterest(Interest interest, long requestId) {}
 
     /**
-     * Applies a record that is neither a probe nor an Owner.
+     * Applies a record that is not a probe, an Owner or a Barrier.
      *
      * @return the interest of the record if it is active now
      * @throws UndecodableException if the record is not one of {@code filters}; the index is as it was
@@ -62,6 +62,10 @@ final class FilterRecords {
     private static @Nullable ActiveInterest applyInterest(
             FilterIndex index, Interest interest, byte @Nullable [] value, Headers headers)
             throws UndecodableException {
+        if (interest.isDirect()) {
+            // Version 1.0.0 wrote direct interests to filters. The resolver deletes these records.
+            return null;
+        }
         if (value == null) {
             index.removeInterest(interest, epoch(headers), version(headers));
             return null;

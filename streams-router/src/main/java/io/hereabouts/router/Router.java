@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
@@ -33,6 +34,7 @@ public final class Router implements PerGeneration.Part {
 
     private final KafkaFilterLoader kafkaLoader;
     private final KafkaEdgeTopics edges;
+    private final KafkaInterestFeed feed;
     private final FilterLoads loads;
     private final PausingClientSupplier publications;
     private final GroupHealth group;
@@ -51,17 +53,24 @@ public final class Router implements PerGeneration.Part {
     }
 
     private Router(RouterConfig config, RouterMetrics metrics, LoaderDecorator decorator, boolean paused) {
-        this.kafkaLoader = new KafkaFilterLoader(config, metrics);
         this.edges = new KafkaEdgeTopics(config);
-        this.loads = new FilterLoads(decorator.decorate(kafkaLoader), edges, metrics);
+        try {
+            this.feed = KafkaInterestFeed.follow(config);
+        } catch (KafkaException e) {
+            edges.close();
+            throw e;
+        }
+        this.kafkaLoader = new KafkaFilterLoader(config, metrics);
+        this.loads = new FilterLoads(decorator.decorate(kafkaLoader), feed, edges, metrics);
         this.publications = new PausingClientSupplier(config.topics().publications(), paused, this::onLoss, loads);
         this.group = new GroupHealth(config);
         this.streams = new KafkaStreams(
-                RouterTopology.build(config, loads, edges, metrics), StreamsSettings.of(config), publications);
+                RouterTopology.build(config, loads, feed, edges, metrics), StreamsSettings.of(config), publications);
         this.metrics = metrics;
         this.restarts = new ThreadRestartPolicy(config.threads());
         this.lag = () -> ConsumerLag.of(streams.metrics(), config.topics().publications());
         metrics.registerLag(lag);
+        metrics.opened(feed.interests());
         streams.setUncaughtExceptionHandler(cause -> onThreadDeath(cause, metrics));
         streams.setStateListener((now, before) -> {
             LOG.info("router {} → {}", before, now);
@@ -127,7 +136,10 @@ public final class Router implements PerGeneration.Part {
                 wrong.add(topic.name() + " " + config.topics().wrongPartitions(topic, found.get()));
             }
         }
-        for (String topic : List.of(config.topics().edges(), config.topics().deadLetters())) {
+        for (String topic : List.of(
+                config.topics().interests(),
+                config.topics().edges(),
+                config.topics().deadLetters())) {
             if (admin.partitionsOf(topic).isEmpty()) {
                 wrong.add(topic + " does not exist: run 'hereabouts topics init'");
             }
@@ -159,13 +171,13 @@ public final class Router implements PerGeneration.Part {
         }
     }
 
-    /** Kafka Streams has stopped, or the follower of {@code edges} has died: only a new process routes again. */
+    /** Kafka Streams has stopped, or the follower of a Kafka topic has died: only a new process routes again. */
     @Override
     public Optional<String> dead() {
         KafkaStreams.State state = streams.state();
         return state == KafkaStreams.State.PENDING_ERROR || state.hasCompletedShutdown()
                 ? Optional.of("Kafka Streams is " + state + " " + problems)
-                : edges.health().dead();
+                : edges.health().dead().or(feed.health()::dead);
     }
 
     /**
@@ -184,6 +196,7 @@ public final class Router implements PerGeneration.Part {
             reasons.add(lost + " publications were deleted before they were routed");
         }
         reasons.addAll(edges.health().notReady());
+        reasons.addAll(feed.health().notReady());
         reasons.addAll(group.problems());
         return reasons;
     }
@@ -218,7 +231,9 @@ public final class Router implements PerGeneration.Part {
             LOG.warn("router threads did not end within {}", CLOSE_TIMEOUT);
         }
         metrics.unregisterLag(lag);
+        metrics.closed(feed.interests());
         loads.close();
+        feed.close();
         group.close();
         edges.close();
         kafkaLoader.close();

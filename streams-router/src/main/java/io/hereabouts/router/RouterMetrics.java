@@ -1,5 +1,6 @@
 package io.hereabouts.router;
 
+import io.hereabouts.model.index.DirectInterests;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -37,6 +38,7 @@ final class RouterMetrics {
     private final Counter died;
     private final Timer loads;
     private final Set<FilterStore> open = ConcurrentHashMap.newKeySet();
+    private final Set<DirectInterests> direct = ConcurrentHashMap.newKeySet();
     /** Records of {@code filters} that a load has yet to read, by partition. */
     private final Map<TopicPartition, Long> toLoad = new ConcurrentHashMap<>();
 
@@ -64,9 +66,9 @@ final class RouterMetrics {
                 () -> toLoad.values().stream().mapToLong(Long::longValue).sum());
         gauge("hereabouts.router.lag", this::lag);
         Gauge.builder("hereabouts.router.partitions", open, Set::size).register(registry);
-        sum("hereabouts.router.pairs", FilterStore.Stats::pairs);
-        sum("hereabouts.router.interests", FilterStore.Stats::interests);
-        sum("hereabouts.router.index.bytes", FilterStore.Stats::bytes);
+        sum("hereabouts.router.pairs", FilterStore.Stats::pairs, interests -> 0);
+        sum("hereabouts.router.interests", FilterStore.Stats::interests, DirectInterests::size);
+        sum("hereabouts.router.index.bytes", FilterStore.Stats::bytes, DirectInterests::heapBytes);
     }
 
     /** Adds a router of this process, which says how many publications it is behind. */
@@ -99,10 +101,11 @@ final class RouterMetrics {
         Gauge.builder(name, value).register(registry);
     }
 
-    private void sum(String name, ToLongFunction<FilterStore.Stats> figure) {
+    private void sum(String name, ToLongFunction<FilterStore.Stats> ofStore, ToLongFunction<DirectInterests> ofDirect) {
         gauge(
                 name,
-                () -> open.stream().map(FilterStore::stats).mapToLong(figure).sum());
+                () -> open.stream().map(FilterStore::stats).mapToLong(ofStore).sum()
+                        + direct.stream().mapToLong(ofDirect).sum());
     }
 
     void publication() {
@@ -176,6 +179,14 @@ final class RouterMetrics {
 
     void opened(FilterStore store) {
         open.add(store);
+    }
+
+    void opened(DirectInterests interests) {
+        direct.add(interests);
+    }
+
+    void closed(DirectInterests interests) {
+        direct.remove(interests);
     }
 
     void closed(FilterStore store) {

@@ -29,7 +29,8 @@ final class RouterTopology {
 
     private RouterTopology() {}
 
-    static Topology build(RouterConfig config, FilterLoads loads, EdgeTopics edges, RouterMetrics metrics) {
+    static Topology build(
+            RouterConfig config, FilterLoads loads, InterestFeed feed, EdgeTopics edges, RouterMetrics metrics) {
         TopicCatalogue topics = config.topics();
         ByteArrayDeserializer in = new ByteArrayDeserializer();
         ByteArraySerializer out = new ByteArraySerializer();
@@ -38,7 +39,7 @@ final class RouterTopology {
         return new Topology()
                 .addSource(AutoOffsetReset.none(), FILTERS, FIRST, in, in, topics.filters())
                 .addProcessor(
-                        UPDATE, () -> new FilterProcessor(topics.generation().number(), edges, metrics), FILTERS)
+                        UPDATE, () -> new FilterProcessor(topics.generation().number(), feed, edges, metrics), FILTERS)
                 .addSource(AutoOffsetReset.none(), PUBLICATIONS, NEVER_NEGATIVE, in, in, topics.publications())
                 .addProcessor(ROUTE, () -> new RouteProcessor(topics.generation(), edges, metrics), PUBLICATIONS)
                 .addStateStore(store, UPDATE, ROUTE)

@@ -63,7 +63,7 @@ class FilterLoadsIT {
         try (FilterWriter resolver = new FilterWriter(kafka, config.topics());
                 KafkaFilterLoader loader = new KafkaFilterLoader(config, metrics);
                 KafkaEdgeTopics edges = new KafkaEdgeTopics(config);
-                FilterLoads loads = new FilterLoads(new Watched(loader), edges, metrics)) {
+                FilterLoads loads = new FilterLoads(new Watched(loader), new LaggingFeed(), edges, metrics)) {
             resolver.neighborhood(CENTRE, List.of("car-1"));
             resolver.flush();
             loads.assigned(0);
@@ -82,7 +82,7 @@ class FilterLoadsIT {
         RouterConfig config = config("gone.", 1);
         try (KafkaFilterLoader loader = new KafkaFilterLoader(config, metrics);
                 KafkaEdgeTopics edges = new KafkaEdgeTopics(config);
-                FilterLoads loads = new FilterLoads(new Watched(loader), edges, metrics)) {
+                FilterLoads loads = new FilterLoads(new Watched(loader), new LaggingFeed(), edges, metrics)) {
             loads.assigned(0);
             await().atMost(SOON).until(() -> read.size() == 1);
             loads.revoked(0);

@@ -6,7 +6,10 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.schemas.avro.Barrier;
 import io.hereabouts.schemas.avro.FilterInterest;
+import io.hereabouts.schemas.avro.InterestRequest;
+import io.hereabouts.schemas.avro.InterestsPosition;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -73,6 +76,26 @@ final class FilterWriter implements AutoCloseable {
         return offsets;
     }
 
+    /** Requests a plain interest as an edge does, writes its barrier, and returns the offset in each partition. */
+    Map<Integer, Long> plainInterest(String filter, String edge) throws Exception {
+        Interest interest = new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse(filter), EdgeId.of(edge));
+        int partition = Partitions.partitionOf(
+                interest.neighborhood(),
+                producer.partitionsFor(topics.interests()).size());
+        byte[] request = Framing.encode(new InterestRequest("", 1L));
+        long offset = offset(
+                producer.send(new ProducerRecord<>(topics.interests(), partition, Keys.interest(interest), request)));
+        Map<Integer, Long> offsets = new TreeMap<>();
+        for (int p = 0; p < topics.partitions(); p++) {
+            offsets.put(p, raw(p, Keys.barrier(), barrier(partition, offset + 1, edge)));
+        }
+        return offsets;
+    }
+
+    static byte[] barrier(int partition, long endOffset, String... edges) {
+        return Framing.encode(new Barrier(List.of(new InterestsPosition(partition, endOffset)), List.of(edges)));
+    }
+
     /** As {@link #interest} without waiting for Kafka. */
     void interestLater(NeighborhoodId id, String filter, String edge) {
         version++;
@@ -100,13 +123,6 @@ final class FilterWriter implements AutoCloseable {
     }
 
     private Collection<Integer> partitions(NeighborhoodId id) {
-        if (id.isEverywhere()) {
-            List<Integer> all = new ArrayList<>();
-            for (int p = 0; p < topics.partitions(); p++) {
-                all.add(p);
-            }
-            return all;
-        }
         return concerned.getOrDefault(id, List.of());
     }
 

@@ -79,7 +79,7 @@ class RouterIT {
             resolver.neighborhood(SOUTH, List.of("car-2", "car-5"));
             e1.awaitApplied(resolver.interest(CENTRE, "speed/+", "e1"), SOON);
             e1.awaitApplied(resolver.interest(SOUTH, "speed/#", "e1"), SOON);
-            e2.awaitApplied(resolver.interest(NeighborhoodId.EVERYWHERE, "#", "e2"), SOON);
+            e2.awaitApplied(resolver.plainInterest("#", "e2"), SOON);
 
             publisher.publishNow("car-1", "speed/now", "one neighborhood");
             publisher.publishNow("car-2", "speed/now", "two neighborhoods");
@@ -96,6 +96,35 @@ class RouterIT {
                     .containsOnlyKeys("one neighborhood", "two neighborhoods", "the parent of #");
             assertThat(e2.log().received("no entity").handles()).containsExactly(0L);
             assertThat(e1.log().duplicates() + e2.log().duplicates()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldReloadAfterABarrierThatCannotBeReached() throws Exception {
+        TopicCatalogue topics = topics("barrier.");
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        try (FilterWriter resolver = new FilterWriter(kafka, topics);
+                TestPublisher publisher = new TestPublisher(kafka, topics);
+                TestEdge edge = TestEdge.open("e1", kafka, topics)) {
+            resolver.plainInterest("#", "e1");
+            try (Router router = Router.launch(RouterConfig.defaults(kafka, topics), meters)) {
+                router.awaitRunning(SOON);
+
+                long barrier = resolver.raw(0, Keys.barrier(), FilterWriter.barrier(0, Long.MAX_VALUE, "e1"));
+
+                edge.awaitApplied(Map.of(0, barrier), SOON.multipliedBy(2));
+                publisher.publishNow(SteppedRouter.entityOf(0, topics.partitions()), "speed", "afterwards");
+                edge.await("the publication", SOON, () -> edge.log().received().size() == 1);
+                assertThat(meters.get("hereabouts.router.load").timer().count()).isGreaterThan(topics.partitions());
+                assertThat(meters.get("hereabouts.router.threads.died")
+                                .counter()
+                                .count())
+                        .isZero();
+                assertThat(meters.get("hereabouts.router.interests").gauge().value())
+                        .as("one copy for all partitions")
+                        .isOne();
+            }
         }
     }
 

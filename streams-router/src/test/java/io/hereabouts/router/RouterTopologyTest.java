@@ -84,6 +84,57 @@ class RouterTopologyTest {
     }
 
     @Test
+    void shouldReportABatchOfDirectInterestsOnceToEachEdge() {
+        router.start();
+        long end = 0;
+        for (int i = 0; i < 500; i++) {
+            end = router.request(NeighborhoodId.EVERYWHERE, "devices/" + i, "e" + i % 2);
+        }
+
+        long barrier = router.barrier(end, "e0", "e1");
+        router.publish("car-1", "devices/499", "last");
+
+        assertThat(router.count("hereabouts.router.applied")).isEqualTo(2);
+        assertThat(router.readEdge("e0").hasApplied(Map.of(0, barrier))).isTrue();
+        assertThat(router.readEdge("e0").received()).isEmpty();
+        assertThat(router.readEdge("e1").received()).containsOnlyKeys("last");
+    }
+
+    @Test
+    void shouldLoadDirectInterestsWhoseBarriersWereCompacted() {
+        router.request(NeighborhoodId.EVERYWHERE, "#", "e1");
+        router.start();
+
+        router.publish("car-1", "speed", "first");
+
+        assertThat(router.readEdge("e1").received()).containsOnlyKeys("first");
+    }
+
+    @Test
+    void shouldNotReportABarrierWhenFenced() {
+        router.start();
+        router.owner("successor");
+
+        router.barrier(router.request(NeighborhoodId.EVERYWHERE, "#", "e1"), "e1");
+
+        assertThat(router.sent("e1")).isEmpty();
+    }
+
+    @Test
+    void shouldIgnoreDirectInterestsThatVersion1WroteToFilters() {
+        Interest plain = SteppedRouter.interestOf(NeighborhoodId.EVERYWHERE, "#", "e1");
+        router.loads(Keys.filterInterest(plain), FilterWriter.interest(1, 1));
+        router.request(NeighborhoodId.EVERYWHERE, "#", "e1");
+        router.start();
+
+        router.removeInterest(NeighborhoodId.EVERYWHERE, "#", "e1", 2);
+        router.publish("car-1", "speed", "still routed");
+
+        assertThat(router.readEdge("e1").received()).containsOnlyKeys("still routed");
+        assertThat(router.deadLetters()).isEmpty();
+    }
+
+    @Test
     void shouldReportEachInterestThatIsActive() {
         router.start();
         long slice = router.slice(CENTRE, 1, "car-1");

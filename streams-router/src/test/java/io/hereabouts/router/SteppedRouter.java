@@ -46,6 +46,7 @@ final class SteppedRouter implements AutoCloseable {
     }
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final LaggingFeed feed = new LaggingFeed();
     private final List<Loaded> toLoad = new ArrayList<>();
     private final Set<String> gone = new HashSet<>();
     private final Set<String> expired = new HashSet<>();
@@ -91,7 +92,8 @@ final class SteppedRouter implements AutoCloseable {
         EdgeTopics edges = new StandInTopics();
         RouterMetrics metrics = new RouterMetrics(meters);
         driver = new TopologyTestDriver(
-                RouterTopology.build(config, new FilterLoads(new StandInLoader(), edges, metrics), edges, metrics),
+                RouterTopology.build(
+                        config, new FilterLoads(new StandInLoader(), feed, edges, metrics), feed, edges, metrics),
                 StreamsSettings.of(config));
         ByteArraySerializer bytes = new ByteArraySerializer();
         filters = driver.createInputTopic(topics.filters(), bytes, bytes);
@@ -115,7 +117,18 @@ final class SteppedRouter implements AutoCloseable {
     }
 
     long interest(NeighborhoodId id, String filter, String edge, long version) {
-        return filters(key(id, filter, edge), FilterWriter.interest(1, version));
+        return interestOf(id, filter, edge).isDirect()
+                ? barrier(request(id, filter, edge), edge)
+                : filters(key(id, filter, edge), FilterWriter.interest(1, version));
+    }
+
+    /** Writes a direct interest to {@code interests}, and returns the end offset there. */
+    long request(NeighborhoodId id, String filter, String edge) {
+        return feed.request(interestOf(id, filter, edge));
+    }
+
+    long barrier(long endOffset, String... edges) {
+        return filters(Keys.barrier(), FilterWriter.barrier(0, endOffset, edges));
     }
 
     void removeInterest(NeighborhoodId id, String filter, String edge, long version) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** What a compacted Kafka topic says now: the last value of each key, without tombstones, probes and owner records. */
+/** The last value of each key of a compacted Kafka topic, without tombstones, probes, owner records and barriers. */
 public final class CompactedView {
 
     private CompactedView() {}
@@ -32,7 +32,7 @@ public final class CompactedView {
     }
 
     private static void apply(ConsumerRecord<byte[], byte[]> record, Map<String, Integer> view) {
-        if (Keys.isOwner(record.key())) {
+        if (Keys.isOwner(record.key()) || Keys.isBarrier(record.key())) {
             return;
         }
         String key = record.partition() + "/" + new String(record.key(), StandardCharsets.UTF_8);

@@ -1,6 +1,7 @@
 package io.hereabouts.model.geofence;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import java.util.Arrays;
 import java.util.List;
 import org.locationtech.jts.geom.Envelope;
 
@@ -85,6 +86,12 @@ public record Region(int level, int column, int row) {
             }
         }
         return count;
+    }
+
+    /** Whether a handle is in the range of the regions. A neighborhood with members must not have such a handle. */
+    public static boolean isReservedHandle(long handle) {
+        int[] cell = Grid.cellOf(handle);
+        return Arrays.stream(LEVELS).anyMatch(level -> level == cell[0] && Math.max(cell[1], cell[2]) <= 1 << level);
     }
 
     /** One of the four blocks that have the location's cell. */

@@ -6,15 +6,19 @@ import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.share.Rendezvous;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filters of one partition: entity → neighborhoods (from slices) → interests (topic filter, edge).
+ * The filters of one partition: entity → neighborhoods (from slices) → interests (topic filter, edge). A lookup also
+ * finds the {@link DirectInterests}, which the indexes of all partitions share.
  *
  * <p>Each write carries (owner epoch, version). Writes may arrive in any order and more than once: a write older than
  * what is known has no effect, even if what is known is a removal; the latest {@code maxTombstones} removals are
@@ -29,7 +33,8 @@ public final class FilterIndex {
 
     private final EntityTable entities = new EntityTable();
     private final TopicFilters filters = new TopicFilters();
-    private final EverywhereInterests everywhere = new EverywhereInterests();
+    private final PlainGroups plainGroups = new PlainGroups();
+    private final DirectInterests direct;
     private final TopicCache topics;
     private final CurrentTopic name;
     private final Tombstones tombstones;
@@ -50,9 +55,9 @@ public final class FilterIndex {
     private boolean loading;
     private long pairs;
 
-    /** An empty index that takes every edge to be alive. */
+    /** An empty index that has no direct interests, and takes every edge to be alive. */
     public FilterIndex(int maxTombstones, long topicCacheBytes) {
-        this(maxTombstones, topicCacheBytes, edge -> true);
+        this(maxTombstones, topicCacheBytes, edge -> true, new DirectInterests());
     }
 
     /**
@@ -61,8 +66,10 @@ public final class FilterIndex {
      * @param maxTombstones how many removals are remembered, at least 1
      * @param topicCacheBytes how many bytes may be spent on remembering topic names
      * @param isAlive whether an edge was heard of lately; within a group, edges that were are preferred
+     * @param direct is only read by this index; any thread may change it
      */
-    public FilterIndex(int maxTombstones, long topicCacheBytes, Predicate<EdgeId> isAlive) {
+    public FilterIndex(int maxTombstones, long topicCacheBytes, Predicate<EdgeId> isAlive, DirectInterests direct) {
+        this.direct = direct;
         this.shares = new SharedInterests(isAlive);
         this.tombstones = new Tombstones(maxTombstones);
         this.topics = new TopicCache(filters, topicCacheBytes);
@@ -129,17 +136,15 @@ public final class FilterIndex {
      * Adds an interest, unless this write is older than its removal.
      *
      * @return whether the interest is active now, by this write or by another
+     * @throws IllegalArgumentException if the interest is {@linkplain Interest#isDirect direct}
      */
     public boolean applyInterest(Interest interest, long epoch, long version) {
+        requireNotDirect(interest);
         if (tombstones.outdates(interest, epoch, version)) {
             return false;
         }
         tombstones.forget(interest);
         int edge = edgeCode(interest.edge());
-        if (interest.neighborhood().isEverywhere() && !interest.isShared()) {
-            everywhere.apply(interest.topicFilter(), edge, epoch, version);
-            return true;
-        }
         NeighborhoodId id = indexedUnder(interest);
         int known = neighborhoods.find(id);
         int neighborhood = known == NeighborhoodTable.UNKNOWN ? create(id) : known;
@@ -156,19 +161,17 @@ public final class FilterIndex {
         return true;
     }
 
-    /** Removes an interest, unless it was written after this version. */
+    /**
+     * Removes an interest, unless it was written after this version.
+     *
+     * @throws IllegalArgumentException if the interest is {@linkplain Interest#isDirect direct}
+     */
     public void removeInterest(Interest interest, long epoch, long version) {
+        requireNotDirect(interest);
         if (tombstones.outdates(interest, epoch, version)) {
             return;
         }
         int edge = edgeCodes.getOrDefault(interest.edge(), -1);
-        if (interest.neighborhood().isEverywhere() && !interest.isShared()) {
-            everywhere.remove(interest.topicFilter(), edge, epoch, version);
-            if (!everywhere.contains(interest.topicFilter(), edge)) {
-                tombstones.remember(interest, epoch, version);
-            }
-            return;
-        }
         int neighborhood = neighborhoods.find(indexedUnder(interest));
         if (interest.isShared()) {
             unshare(neighborhood, interest, edge, epoch, version);
@@ -197,6 +200,12 @@ public final class FilterIndex {
         tombstones.age(maxTicks);
     }
 
+    private static void requireNotDirect(Interest interest) {
+        if (interest.isDirect()) {
+            throw new IllegalArgumentException(interest + " is direct, and belongs into DirectInterests");
+        }
+    }
+
     /** A group of {@code *} is kept like a neighborhood without a slice, which is found by its topic filter. */
     private static NeighborhoodId indexedUnder(Interest interest) {
         return interest.neighborhood().isEverywhere() ? interest.group().id() : interest.neighborhood();
@@ -209,7 +218,7 @@ public final class FilterIndex {
             shares.add(group, neighborhood, filter, edge, interest.edge(), epoch, version);
             interests.setShared(neighborhood, true);
             if (interest.neighborhood().isEverywhere()) {
-                everywhere.addGroup(interest.topicFilter(), neighborhood);
+                plainGroups.add(interest.topicFilter(), neighborhood);
             }
         }
     }
@@ -224,7 +233,7 @@ public final class FilterIndex {
             filters.release(filters.find(interest.topicFilter()));
             interests.setShared(neighborhood, shares.hasAny(neighborhood));
             if (interest.neighborhood().isEverywhere() && !shares.hasAny(neighborhood)) {
-                everywhere.removeGroup(interest.topicFilter(), neighborhood);
+                plainGroups.remove(interest.topicFilter(), neighborhood);
             }
             forgetIfUnused(neighborhood);
             renumberFilters();
@@ -241,11 +250,12 @@ public final class FilterIndex {
     public void lookup(byte[] entity, byte[] topic, int from, int length, Matches out) {
         out.begin(edges, edgeCodes.size());
         int count = entities.neighborhoods(entity, found);
-        if (count == 0 && everywhere.isEmpty()) {
+        boolean hasPlain = direct.hasPlain() || !plainGroups.isEmpty();
+        if (count == 0 && !hasPlain) {
             return;
         }
         TopicCache.Entry known = name.next(topic, from, length);
-        if (!everywhere.isEmpty()) {
+        if (hasPlain) {
             known = known == null ? name.find() : known;
             addEverywhere(entity, known, out);
         }
@@ -265,11 +275,17 @@ public final class FilterIndex {
      * Adds to the answer of the {@link #lookup} just made those who are interested in a region that has the location.
      */
     public void lookupRegions(double lon, double lat, byte[] entity, byte[] topic, int from, int length, Matches out) {
-        int count = regions == 0 ? 0 : Region.handlesAt(lon, lat, regionHandles);
-        TopicCache.Entry known = count == 0 ? null : name.next(topic, from, length);
+        if (regions == 0 && !direct.hasRegions()) {
+            return;
+        }
+        int count = Region.handlesAt(lon, lat, regionHandles);
+        TopicCache.Entry known = name.next(topic, from, length);
+        String topicName = known == null ? new String(topic, from, length, StandardCharsets.UTF_8) : known.name;
         for (int i = 0; i < count; i++) {
-            int region = neighborhoods.findRegion(regionHandles[i]);
-            if (region != NeighborhoodTable.UNKNOWN && addInterested(region, known, out)) {
+            long handle = regionHandles[i];
+            direct.forEachMatching(handle, topicName, edge -> out.add(edgeCode(edge, out), handle));
+            int region = neighborhoods.findRegion(handle);
+            if (region != NeighborhoodTable.UNKNOWN) {
                 shares.addChosen(region, Rendezvous.hash(entity), name, known, out);
             }
         }
@@ -303,19 +319,14 @@ public final class FilterIndex {
         shares.addForReroute(origin.group(), Rendezvous.weight(Rendezvous.hash(entity), hops), origin.edge(), out);
     }
 
-    /** The edges that have or had an interest. */
-    public List<EdgeId> edges() {
-        return List.of(Arrays.copyOf(edges, edgeCodes.size()));
-    }
-
     /** (entity, neighborhood) pairs. */
     public long pairs() {
         return pairs;
     }
 
-    /** Active interests, those in {@code *} included. */
+    /** The number of active interests, without the direct interests. */
     public long interests() {
-        return interests.size() + everywhere.size() + shares.size();
+        return interests.size() + shares.size();
     }
 
     /** Entities that are in a neighborhood. */
@@ -323,22 +334,24 @@ public final class FilterIndex {
         return entities.size();
     }
 
-    /** About how much heap slices, interests and cached topic names take; removals are not in it. O(1). */
+    /** Estimates the heap of slices, interests and cached topic names, without removals and direct interests. O(1). */
     public long heapBytes() {
         return entities.heapBytes()
                 + filters.heapBytes()
                 + topics.heapBytes()
                 + routes.heapBytes()
                 + shares.heapBytes()
-                + everywhere.heapBytes()
+                + plainGroups.heapBytes()
                 + neighborhoods.heapBytes()
                 + slices.heapBytes()
                 + interests.heapBytes();
     }
 
     private void addEverywhere(byte[] entity, TopicCache.Entry topic, Matches out) {
-        if (!topic.isStamped(everywhere.modCount())) {
-            topics.edgesOfEverywhere(topic, everywhere.edges(topic.name), everywhere.modCount());
+        // The count is read before the interests, so a concurrent change makes the next lookup read them again.
+        long modCount = direct.plainModCount() + plainGroups.modCount();
+        if (!topic.isStamped(modCount)) {
+            topics.edgesOfEverywhere(topic, matchEverywhere(topic.name, out), modCount);
         }
         for (int edge : topic.edgesOfEverywhere()) {
             if (edge >= 0) {
@@ -347,6 +360,19 @@ public final class FilterIndex {
                 shares.addChosen(~edge, Rendezvous.hash(entity), name, topic, out);
             }
         }
+    }
+
+    /** Returns the codes of the edges with a matching interest in {@code *}, and the complements of those of groups. */
+    private int[] matchEverywhere(String topicName, Matches out) {
+        Set<Integer> codes = new HashSet<>();
+        direct.forEachMatching(NeighborhoodId.EVERYWHERE.handle(), topicName, edge -> codes.add(edgeCode(edge, out)));
+        plainGroups.forEachMatching(topicName, group -> codes.add(~group));
+        int[] matching = new int[codes.size()];
+        int next = 0;
+        for (int code : codes) {
+            matching[next++] = code;
+        }
+        return matching;
     }
 
     private void addShared(long entity, int count, TopicCache.@Nullable Entry known, Matches out) {
@@ -420,6 +446,13 @@ public final class FilterIndex {
         shares.renumber(moved);
         interests.renumber(moved, neighborhoods.codes());
         topics.clear();
+    }
+
+    /** Returns the code of an edge during a lookup. The edge of a direct interest may be new to this index. */
+    private int edgeCode(EdgeId edge, Matches out) {
+        int code = edgeCode(edge);
+        out.setEdges(edges, edgeCodes.size());
+        return code;
     }
 
     private int edgeCode(EdgeId edge) {

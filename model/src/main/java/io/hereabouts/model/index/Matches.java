@@ -52,6 +52,11 @@ public final class Matches {
         }
         size = 0;
         entityKnown = false;
+        setEdges(edgesByCode, edgeCodes);
+    }
+
+    /** Sets the edges that can be added, and keeps the matches. A lookup calls this again when it meets a new edge. */
+    void setEdges(EdgeId[] edgesByCode, int edgeCodes) {
         ids = edgesByCode;
         if (handles.length < edgeCodes) {
             int known = handles.length;

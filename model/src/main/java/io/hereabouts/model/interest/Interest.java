@@ -22,6 +22,14 @@ public record Interest(NeighborhoodId neighborhood, TopicFilter topicFilter, Sha
         return !share.isNone();
     }
 
+    /**
+     * Whether routers read this interest directly from the Kafka topic {@code interests}, and not from {@code filters}.
+     * That holds for an interest in {@code *} or in a region, unless the interest is shared.
+     */
+    public boolean isDirect() {
+        return !neighborhood.hasMembers() && !isShared();
+    }
+
     /** Topic filter and share name. */
     public SubscribedFilter filter() {
         return new SubscribedFilter(share, topicFilter);

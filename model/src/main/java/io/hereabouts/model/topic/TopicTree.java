@@ -51,6 +51,10 @@ public final class TopicTree<V> {
         return node.value;
     }
 
+    public boolean isEmpty() {
+        return root.children.isEmpty();
+    }
+
     public void remove(TopicFilter filter) {
         remove(root, levels(filter), 0);
     }

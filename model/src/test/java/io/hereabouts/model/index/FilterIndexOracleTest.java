@@ -40,7 +40,7 @@ class FilterIndexOracleTest {
     void shouldAnswerAsBruteForceDoesAfterEachWrite(long seed) {
         City city = new City(new Random(seed));
         BruteForce expected = new BruteForce();
-        FilterIndex index = new FilterIndex(100_000, 20_000);
+        FilterIndex index = city.newIndex(20_000);
         for (int i = 0; i < 4_000; i++) {
             city.randomWrite().applyTo(index, expected);
             if (i % 8 == 0) {
@@ -66,7 +66,7 @@ class FilterIndexOracleTest {
         for (int round = 0; round < 3; round++) {
             Collections.shuffle(writes, random);
             BruteForce expected = new BruteForce();
-            FilterIndex index = new FilterIndex(100_000, 1 << 20);
+            FilterIndex index = city.newIndex(1 << 20);
             int loaded = random.nextInt(writes.size());
             index.load();
             writes.subList(0, loaded).forEach(w -> w.applyTo(index, expected));
@@ -92,6 +92,7 @@ class FilterIndexOracleTest {
         private final Map<Long, String> byHandle = new HashMap<>();
         private final Matches matches = new Matches();
         private final Set<String> usedVersions = new HashSet<>();
+        private DirectInterests direct = new DirectInterests();
 
         City(Random random) {
             this.random = random;
@@ -117,6 +118,11 @@ class FilterIndexOracleTest {
             for (int i = 0; i < 30; i++) {
                 topics.add(randomTopic());
             }
+        }
+
+        FilterIndex newIndex(long topicCacheBytes) {
+            direct = new DirectInterests();
+            return new FilterIndex(100_000, topicCacheBytes, edge -> true, direct);
         }
 
         Write randomWrite() {
@@ -159,13 +165,20 @@ class FilterIndexOracleTest {
             };
         }
 
-        private static Write interest(String n, String filter, String edge, long epoch, long version, boolean removal) {
+        private Write interest(String n, String filter, String edge, long epoch, long version, boolean removal) {
             SubscribedFilter parsed = SubscribedFilter.parse(filter);
             Interest interest =
                     new Interest(NeighborhoodId.of(n), parsed.topicFilter(), parsed.share(), EdgeId.of(edge));
             return (index, expected) -> {
                 expected.interest(n, filter, edge, epoch, version, removal);
-                if (removal) {
+                if (interest.isDirect()) {
+                    // Direct interests have no versions, because they are read in order.
+                    if (expected.isActive(n, filter, edge)) {
+                        direct.add(interest);
+                    } else {
+                        direct.remove(interest);
+                    }
+                } else if (removal) {
                     index.removeInterest(interest, epoch, version);
                 } else {
                     assertThat(index.applyInterest(interest, epoch, version))

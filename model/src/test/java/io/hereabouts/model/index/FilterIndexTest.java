@@ -30,7 +30,7 @@ class FilterIndexTest {
     @Test
     void shouldGiveAGroupsSilentEdgesNothingWhereAnotherLives() {
         Set<EdgeId> living = new HashSet<>(Set.of(EdgeId.of("e1"), EdgeId.of("e2")));
-        FilterIndex index = new FilterIndex(10, 0, living::contains);
+        FilterIndex index = new FilterIndex(10, 0, living::contains, new DirectInterests());
         List<byte[]> entities =
                 IntStream.range(0, 200).mapToObj(i -> utf8("entity-" + i)).toList();
         index.applySlice(CENTRE, 1, 1, entities);
@@ -67,7 +67,7 @@ class FilterIndexTest {
     @Test
     void shouldRerouteToAnEdgeThatLivesEvenIfThatIsTheOneThatTried() {
         Set<EdgeId> living = new HashSet<>(Set.of(EdgeId.of("e1"), EdgeId.of("e3")));
-        FilterIndex index = new FilterIndex(10, 0, living::contains);
+        FilterIndex index = new FilterIndex(10, 0, living::contains, new DirectInterests());
         index.applyInterest(shared("e1"), 1, 2);
         index.applyInterest(shared("e2"), 1, 3);
         assertThat(handedOn(index, "e1")).as("e2 does not live").isEqualTo("e1");
@@ -203,18 +203,18 @@ class FilterIndexTest {
 
     @Test
     void shouldWeighPlainInterests() {
-        FilterIndex index = new FilterIndex(1, 0);
+        DirectInterests index = new DirectInterests();
         int many = 20_000;
         long empty = index.heapBytes();
         long heap = usedHeap();
         for (int i = 0; i < many; i++) {
-            index.applyInterest(interest(NeighborhoodId.EVERYWHERE, "devices/" + i + "/#"), 1, 1);
+            index.add(interest(NeighborhoodId.EVERYWHERE, "devices/" + i + "/#"));
         }
         heap = usedHeap() - heap;
         System.out.printf("FilterIndexTest: a plain interest takes %d bytes%n", heap / many);
         assertThat((double) (index.heapBytes() - empty)).isCloseTo((double) heap, withinPercentage(25));
         for (int i = 0; i < many; i++) {
-            index.removeInterest(interest(NeighborhoodId.EVERYWHERE, "devices/" + i + "/#"), 1, 1);
+            index.remove(interest(NeighborhoodId.EVERYWHERE, "devices/" + i + "/#"));
         }
         assertThat(index.heapBytes()).isEqualTo(empty);
     }

@@ -204,7 +204,7 @@ public final class Explanation {
             if (interest.neighborhood().hasMembers() && disclosure == Disclosure.OWN) {
                 // The filters are left out too, because they show in which partitions the neighborhood has members.
                 steps.add(Step.unchecked("its neighborhood", Permission.READ_WORLD));
-            } else {
+            } else if (!interest.isDirect()) {
                 steps.addAll(filterSteps(interest, applicable, router, edges));
             }
             steps.add(router.routes());

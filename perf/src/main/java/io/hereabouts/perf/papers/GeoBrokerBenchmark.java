@@ -4,6 +4,7 @@ import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Region;
+import io.hereabouts.model.index.DirectInterests;
 import io.hereabouts.model.index.FilterIndex;
 import io.hereabouts.model.index.Matches;
 import io.hereabouts.model.interest.EdgeId;
@@ -94,7 +95,8 @@ final class GeoBrokerBenchmark extends Benchmark {
 
     private final class Run {
         final List<Event> events = new ArrayList<>();
-        final FilterIndex router = new FilterIndex(1_000, 1 << 20);
+        final DirectInterests interests = new DirectInterests();
+        final FilterIndex router = new FilterIndex(1_000, 1 << 20, edge -> true, interests);
         final Map<Interest, Integer> holders = new HashMap<>();
         final Map<String, Set<EdgeId>> subscribedAt = new HashMap<>();
         final FenceIndex<Subscription> fences = new FenceIndex<>();
@@ -122,9 +124,11 @@ final class GeoBrokerBenchmark extends Benchmark {
         void hold(Interest interest, int change) {
             int now = holders.merge(interest, change, Integer::sum);
             if (now == 0) {
-                router.removeInterest(interest, 1, ++interestsWritten);
+                interests.remove(interest);
+                interestsWritten++;
             } else if (now == change) {
-                router.applyInterest(interest, 1, ++interestsWritten);
+                interests.add(interest);
+                interestsWritten++;
             }
         }
 

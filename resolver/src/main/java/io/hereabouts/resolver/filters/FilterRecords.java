@@ -46,7 +46,7 @@ final class FilterRecords {
     }
 
     /**
-     * Hands the record to {@code listener}; probes and owner records are skipped.
+     * Hands the record to {@code listener}; probes, owner records and barriers are skipped.
      *
      * @throws UndecodableException if it is not a record of {@code filters}
      */
@@ -57,7 +57,7 @@ final class FilterRecords {
         if (key == null) {
             throw new UndecodableException("no key");
         }
-        if (Keys.isProbe(key) || Keys.isOwner(key)) {
+        if (Keys.isProbe(key) || Keys.isOwner(key) || Keys.isBarrier(key)) {
             return;
         }
         if (Keys.isSlice(key)) {

@@ -8,15 +8,20 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.avro.FilterPosition;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -54,21 +59,54 @@ public final class FilterWriter implements AutoCloseable {
      * @param failed called if something cannot be written; the inputs then stay unfinished
      */
     void perform(Decision decision, OffsetTracker tracker, Consumer<Exception> failed) {
-        List<Write> writes = decision.writes();
-        if (writes.isEmpty()) {
-            complete(decision, new long[0], tracker);
-            return;
+        sendAll(
+                decision.writes().size(),
+                index -> FilterRecords.toRecord(
+                        topics.filters(), decision.writes().get(index)),
+                offsets -> complete(decision, offsets, tracker),
+                failed);
+    }
+
+    /**
+     * Sends the barrier of a batch to every partition, and the replies when all barriers are acknowledged.
+     *
+     * @param tracker notified of each input that is finished
+     * @param failed called if a barrier cannot be written; the inputs then stay unfinished
+     * @return a latch that opens when all barriers are acknowledged
+     */
+    CountDownLatch perform(DirectBatch batch, OffsetTracker tracker, Consumer<Exception> failed) {
+        byte[] barrier = Framing.encode(batch.barrier());
+        CountDownLatch acknowledged = new CountDownLatch(1);
+        sendAll(
+                topics.partitions(),
+                partition -> new ProducerRecord<>(topics.filters(), partition, Keys.barrier(), barrier),
+                offsets -> {
+                    complete(batch, offsets, tracker);
+                    acknowledged.countDown();
+                },
+                failed);
+        return acknowledged;
+    }
+
+    /** Sends the records 0 to {@code count} - 1 in order, and reports their offsets when all are acknowledged. */
+    private void sendAll(
+            int count,
+            IntFunction<ProducerRecord<byte[], byte[]>> records,
+            Consumer<long[]> acknowledged,
+            Consumer<Exception> failed) {
+        long[] offsets = new long[count];
+        if (count == 0) {
+            acknowledged.accept(offsets);
         }
-        long[] offsets = new long[writes.size()];
-        AtomicInteger missing = new AtomicInteger(writes.size());
-        for (int i = 0; i < writes.size(); i++) {
+        AtomicInteger missing = new AtomicInteger(count);
+        for (int i = 0; i < count; i++) {
             int index = i;
             send(
-                    FilterRecords.toRecord(topics.filters(), writes.get(i)),
+                    records.apply(i),
                     offset -> {
                         offsets[index] = offset;
                         if (missing.decrementAndGet() == 0) {
-                            complete(decision, offsets, tracker);
+                            acknowledged.accept(offsets);
                         }
                     },
                     failed);
@@ -104,14 +142,30 @@ public final class FilterWriter implements AutoCloseable {
         }
     }
 
+    private void reply(Request request, Resolved answer, OffsetTracker tracker) {
+        InputOffset input = request.input();
+        replies.send(request.interest().edge(), answer, () -> {
+            if (input != null) {
+                tracker.finished(input);
+            }
+        });
+    }
+
+    private void complete(DirectBatch batch, long[] offsets, OffsetTracker tracker) {
+        List<FilterPosition> positions = IntStream.range(0, offsets.length)
+                .mapToObj(partition -> new FilterPosition(partition, offsets[partition]))
+                .toList();
+        for (Request request : batch.requests()) {
+            Resolved answer = new Resolved(
+                    request.requestId(), ReasonCode.SUCCESS.code(), "", 0L, 0, positions, generation(), null);
+            reply(request, answer, tracker);
+        }
+        batch.withdrawals().forEach(tracker::finished);
+    }
+
     private void complete(Decision decision, long[] offsets, OffsetTracker tracker) {
         for (Reply reply : decision.replies()) {
-            InputOffset input = reply.request().input();
-            replies.send(reply.request().interest().edge(), resolved(decision, reply, offsets), () -> {
-                if (input != null) {
-                    tracker.finished(input);
-                }
-            });
+            reply(reply.request(), resolved(decision, reply, offsets), tracker);
         }
         decision.done().forEach(tracker::finished);
         for (StatusUpdate status : decision.statuses()) {

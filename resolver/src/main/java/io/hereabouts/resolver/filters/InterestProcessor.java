@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Feeds the {@link FilterRegistry} of one {@link OwnershipEpoch} and carries out its decisions one after the other, so
  * that they reach Kafka in the order in which they were made. It decides nothing once the epoch is fenced; a failed
- * write fails the epoch.
+ * write fails the epoch. Direct interests bypass the registry: see {@link DirectBatch}.
  *
  * <p>Thread-safe: requests come from the consumer's thread, resolutions from workers, late records of zombies from the
  * follower of {@code filters}.
@@ -37,6 +37,9 @@ public final class InterestProcessor implements FilterListener {
 
     /** Stands for the resolver itself, and for all clients of edges without a security file. */
     private static final String NO_USER = "\0";
+
+    /** The longest wait for a barrier. The consumer's thread also has to renew the lease while Kafka is slow. */
+    private static final long BARRIER_WAIT_MILLIS = 100;
 
     private final FilterRegistry registry;
     private final RestoredInterests restored;
@@ -123,8 +126,20 @@ public final class InterestProcessor implements FilterListener {
         }
     }
 
-    /** Processes the next record of {@code interests}. */
-    public void process(ConsumerRecord<byte[], byte[]> record) {
+    /**
+     * Processes the records of one poll of {@code interests}. If they need a barrier, it waits up to 100 ms for
+     * Kafka's acknowledgement. The requests that arrive meanwhile then share the next barrier, as in a group commit.
+     */
+    public void process(Iterable<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException {
+        DirectBatch direct = new DirectBatch();
+        records.forEach(record -> process(record, direct));
+        if (!direct.isEmpty() && epoch.mayWrite()) {
+            var unused = writer.perform(direct, epoch.offsets(), epoch::fail)
+                    .await(BARRIER_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void process(ConsumerRecord<byte[], byte[]> record, DirectBatch direct) {
         InputOffset input = new InputOffset(record.partition(), record.offset());
         epoch.offsets().started(input);
         if (record.key() != null && Keys.isProbe(record.key())) {
@@ -139,7 +154,11 @@ public final class InterestProcessor implements FilterListener {
             if (epoch.assignment().partitionOf(interest.neighborhood()) != record.partition()) {
                 deadLetter(record, input, "misrouted", "the neighborhood belongs to another partition");
             } else if (record.value() == null) {
-                leave(interest, input);
+                leave(interest, input, direct);
+            } else if (interest.isDirect()) {
+                InterestRequest request = Framing.decode(record.value(), InterestRequest.class);
+                direct.request(interest, request.getRequestId(), input);
+                metrics.request(Reply.Outcome.EVERYWHERE);
             } else {
                 InterestRequest request = Framing.decode(record.value(), InterestRequest.class);
                 join(
@@ -203,9 +222,11 @@ public final class InterestProcessor implements FilterListener {
         decide(user, () -> registry.join(request, descriptor));
     }
 
-    private void leave(Interest interest, InputOffset input) {
+    private void leave(Interest interest, InputOffset input, DirectBatch direct) {
         metrics.request("leave");
-        if (restored.isSuperseded(interest, input.offset())) {
+        if (interest.isDirect()) {
+            direct.withdraw(input);
+        } else if (restored.isSuperseded(interest, input.offset())) {
             epoch.offsets().finished(input);
         } else {
             decide(() -> registry.leave(interest, input, now()));

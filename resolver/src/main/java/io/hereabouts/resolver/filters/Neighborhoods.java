@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.filters;
 
+import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.resolver.filters.Neighborhood.State;
@@ -89,6 +90,10 @@ final class Neighborhoods {
     /** Another neighborhood that has the handle of this one, if there is any. */
     @Nullable
     NeighborhoodId sameHandle(NeighborhoodId id) {
+        if (id.hasMembers() && Region.isReservedHandle(id.handle())) {
+            // Resolvers do not keep direct interests, so any region may be in use.
+            return NeighborhoodId.ofRegion(id.handle());
+        }
         NeighborhoodId same = id.handle() == 0 ? NeighborhoodId.EVERYWHERE : handles.get(id.handle());
         return id.equals(same) ? null : same;
     }

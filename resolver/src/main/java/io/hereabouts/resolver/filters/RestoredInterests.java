@@ -19,10 +19,13 @@ final class RestoredInterests {
     private Map<Interest, String> descriptors = new HashMap<>();
     private final Map<Interest, Long> lastOffsets = new HashMap<>();
 
-    /** Applies the next record, which has a key; one that is undecodable is ignored. */
+    /** Applies the next record, which has a key; ignores direct interests and undecodable records. */
     void read(ConsumerRecord<byte[], byte[]> record) {
         try {
             Interest interest = Keys.parseInterest(record.key());
+            if (interest.isDirect()) {
+                return;
+            }
             lastOffsets.put(interest, record.offset());
             if (record.value() == null) {
                 descriptors.remove(interest);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -75,7 +76,8 @@ class FilterRegistrySimulationTest {
                     interests.add(new Interest(id, TopicFilter.parse("t/#"), EdgeId.of(edge)));
                 }
             }
-            interests.add(new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse("t/#"), EdgeId.of("a")));
+            interests.add(new Interest(
+                    NeighborhoodId.EVERYWHERE, TopicFilter.parse("t/#"), new ShareName("g"), EdgeId.of("a")));
             owner = newOwner();
         }
 

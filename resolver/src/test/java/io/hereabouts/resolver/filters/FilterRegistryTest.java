@@ -8,10 +8,13 @@ import static io.hereabouts.resolver.filters.SampleFilters.registry;
 import static io.hereabouts.resolver.filters.SampleFilters.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.geofence.Region;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.resolver.filters.Reply.Outcome;
 import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -126,5 +129,18 @@ class FilterRegistryTest {
 
         assertThat(next.reconcile(Map.of(interest(ID), "a"), 7, 0).resolutions())
                 .hasSize(1);
+    }
+
+    @Test
+    void shouldRefuseANeighborhoodWithTheHandleOfARegion() {
+        long[] handles = new long[Region.MAX_PER_LOCATION];
+        int count = Region.handlesAt(179.99, 89.99, handles);
+        for (long handle : Arrays.copyOf(handles, count)) {
+            NeighborhoodId colliding = NeighborhoodId.of("%016x%016x".formatted(handle, 1));
+
+            assertThat(registry.join(request(colliding, 1), "a").replies())
+                    .extracting(Reply::outcome)
+                    .containsExactly(Outcome.REFUSED);
+        }
     }
 }

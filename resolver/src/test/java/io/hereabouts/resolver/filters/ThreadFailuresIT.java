@@ -86,7 +86,7 @@ class ThreadFailuresIT {
     }
 
     @Test
-    void shouldFailTheEpochWhenAWorkerCannotCarryOutADecision() {
+    void shouldFailTheEpochWhenAWorkerCannotCarryOutADecision() throws InterruptedException {
         FilterMetrics metrics = new FilterMetrics(new SimpleMeterRegistry());
         OwnershipEpoch epoch = epoch();
         epoch.offsets().begin(0, 0);
@@ -105,12 +105,12 @@ class ThreadFailuresIT {
                     resolutions,
                     metrics);
 
-            processor.process(new ConsumerRecord<>(
+            processor.process(List.of(new ConsumerRecord<>(
                     TOPICS.interests(),
                     0,
                     0,
                     Keys.interest(TestCity.interest(zone, "a", EdgeId.of("e"))),
-                    Framing.encode(new InterestRequest(zone.canonicalText(), 1L))));
+                    Framing.encode(new InterestRequest(zone.canonicalText(), 1L)))));
 
             await().until(epoch::hasFailed);
         }

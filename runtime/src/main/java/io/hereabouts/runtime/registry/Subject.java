@@ -26,7 +26,8 @@ record Subject(String name, List<Integer> types) {
     private static final Map<String, List<Integer>> TYPES = Map.of(
             "publications(\\.g\\d+)?|retained", List.of(SchemaIds.PUBLICATION),
             "interests", List.of(SchemaIds.INTEREST_REQUEST),
-            "filters(\\.g\\d+)?", List.of(SchemaIds.SLICE, SchemaIds.FILTER_INTEREST, SchemaIds.OWNER),
+            "filters(\\.g\\d+)?",
+                    List.of(SchemaIds.SLICE, SchemaIds.FILTER_INTEREST, SchemaIds.OWNER, SchemaIds.BARRIER),
             "deliveries\\..+",
                     List.of(SchemaIds.DELIVERY, SchemaIds.RESOLVED, SchemaIds.APPLIED, SchemaIds.NEIGHBORHOOD_STATUS),
             "sessions",

@@ -23,6 +23,7 @@ public final class Keys {
 
     private static final byte[] PROBE = utf8("!probe");
     private static final byte[] OWNER = utf8("O");
+    private static final byte[] BARRIER = utf8("B");
     private static final char NO_ENTITY = 1;
     private static final char REPLACEMENT = '\uFFFD';
 
@@ -46,6 +47,16 @@ public final class Keys {
     /** True for {@link #owner()}. */
     public static boolean isOwner(byte[] key) {
         return Arrays.equals(key, OWNER);
+    }
+
+    /** The key of every barrier in {@code filters}. Compaction keeps only the last barrier of a partition. */
+    public static byte[] barrier() {
+        return BARRIER.clone();
+    }
+
+    /** True for {@link #barrier()}. */
+    public static boolean isBarrier(byte[] key) {
+        return Arrays.equals(key, BARRIER);
     }
 
     /** Key in the Kafka topic of interests. */

@@ -1,6 +1,7 @@
 package io.hereabouts.schemas.record;
 
 import io.hereabouts.schemas.avro.Applied;
+import io.hereabouts.schemas.avro.Barrier;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.avro.EdgeLease;
@@ -75,6 +76,7 @@ public final class SchemaIds {
     public static final int ENVELOPE = BASE + 25;
     public static final int STORED_ADMISSION = BASE + 26;
     public static final int SESSION_CURSOR = BASE + 27;
+    public static final int BARRIER = BASE + 28;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -82,6 +84,7 @@ public final class SchemaIds {
             Map.entry(SLICE, Slice.getClassSchema()),
             Map.entry(FILTER_INTEREST, FilterInterest.getClassSchema()),
             Map.entry(OWNER, Owner.getClassSchema()),
+            Map.entry(BARRIER, Barrier.getClassSchema()),
             Map.entry(DELIVERY, Delivery.getClassSchema()),
             Map.entry(RESOLVED, Resolved.getClassSchema()),
             Map.entry(APPLIED, Applied.getClassSchema()),

@@ -1,0 +1,136 @@
+package io.hereabouts.model.index;
+
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.topic.TopicTree;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.StampedLock;
+import java.util.function.Consumer;
+
+/**
+ * Holds the {@linkplain Interest#isDirect direct interests} of all edges. These interests apply to every partition, so
+ * all {@link FilterIndex filter indexes} of a router share one instance.
+ *
+ * <p>There is a topic tree for {@code *} and one for each region. The cost of a change or a lookup therefore does not
+ * grow with the number of topic filters. Thread-safe: a lookup sees every change that has returned before it.
+ */
+public final class DirectInterests {
+
+    /** The estimated heap of one interest, without its levels in the topic tree. */
+    private static final int INTEREST_BYTES = 24;
+
+    /** The topic trees by the handle of their region or of {@code *}. No tree is empty. */
+    private final Map<Long, TopicTree<List<EdgeId>>> trees = new ConcurrentHashMap<>();
+
+    /** One instance of each edge id, to save memory. */
+    private final Map<EdgeId, EdgeId> edgeIds = new HashMap<>();
+
+    /** Guards the content of the trees. Most of the regions of a location have no tree, and need no lock. */
+    private final ReadWriteLock lock = new StampedLock().asReadWriteLock();
+
+    private final AtomicLong plain = new AtomicLong();
+    private final AtomicLong inRegions = new AtomicLong();
+    private final AtomicLong plainModCount = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+
+    /**
+     * Adds an interest, unless it is present.
+     *
+     * @throws IllegalArgumentException if the interest is not direct
+     */
+    public void add(Interest interest) {
+        update(interest, edges -> {
+            if (!edges.contains(interest.edge())) {
+                edges.add(edgeIds.computeIfAbsent(interest.edge(), edge -> edge));
+            }
+        });
+    }
+
+    /**
+     * Removes an interest, if it is present.
+     *
+     * @throws IllegalArgumentException if the interest is not direct
+     */
+    public void remove(Interest interest) {
+        update(interest, edges -> edges.remove(interest.edge()));
+    }
+
+    /** Changes the list of the edges that hold the neighborhood and topic filter of an interest. */
+    private void update(Interest interest, Consumer<List<EdgeId>> change) {
+        if (!interest.isDirect()) {
+            throw new IllegalArgumentException("expected a direct interest, found " + interest);
+        }
+        long handle = interest.neighborhood().handle();
+        lock.writeLock().lock();
+        try {
+            TopicTree<List<EdgeId>> tree = trees.computeIfAbsent(handle, absent -> new TopicTree<>());
+            long bytesBefore = tree.heapBytes();
+            List<EdgeId> edges = tree.computeIfAbsent(interest.topicFilter(), () -> new ArrayList<>(1));
+            long edgesBefore = edges.size();
+            change.accept(edges);
+            if (edges.isEmpty()) {
+                tree.remove(interest.topicFilter());
+            }
+            if (tree.isEmpty()) {
+                trees.remove(handle);
+            }
+            long added = edges.size() - edgesBefore;
+            bytes.addAndGet(tree.heapBytes() - bytesBefore + added * INTEREST_BYTES);
+            if (interest.neighborhood().isEverywhere()) {
+                plain.addAndGet(added);
+                plainModCount.addAndGet(Math.abs(added));
+            } else {
+                inRegions.addAndGet(added);
+            }
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** The number of interests. */
+    public long size() {
+        return plain.get() + inRegions.get();
+    }
+
+    /** An estimate of the heap that the interests take, in bytes. O(1). */
+    public long heapBytes() {
+        return bytes.get();
+    }
+
+    boolean hasPlain() {
+        return plain.get() > 0;
+    }
+
+    boolean hasRegions() {
+        return inRegions.get() > 0;
+    }
+
+    /** Increases whenever an interest in {@code *} is added or removed. */
+    long plainModCount() {
+        return plainModCount.get();
+    }
+
+    /**
+     * Visits the edge of each matching interest. An edge with two matching topic filters is visited twice.
+     *
+     * @param handle the handle of a region or of {@code *}
+     */
+    void forEachMatching(long handle, String topicName, Consumer<EdgeId> each) {
+        TopicTree<List<EdgeId>> tree = trees.get(handle);
+        if (tree == null) {
+            return;
+        }
+        lock.readLock().lock();
+        try {
+            tree.forEachMatching(topicName, edges -> edges.forEach(each));
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+}
