@@ -40,6 +40,10 @@ import org.slf4j.LoggerFactory;
  * says otherwise.
  */
 final class FieldJournal implements Journal {
+
+    /** The default of {@code edge.retained-bytes} is lower than on an ordinary edge, to fit a small machine. */
+    private static final long DEFAULT_RETAINED_BYTES = 64L << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(FieldJournal.class);
     static final String IDENTITY = "identity";
     private static final String STATE = "s";
@@ -92,7 +96,8 @@ final class FieldJournal implements Journal {
         this.config = config;
         this.loop = loop;
         this.metrics = metrics;
-        this.retainedMemory = new SharedBudget(config.edgeSettings().retainedBytes());
+        this.retainedMemory =
+                new SharedBudget(config.edgeSettings().retainedBytes().orElse(DEFAULT_RETAINED_BYTES));
         store.value(IDENTITY, Owner.class)
                 .filter(owner -> owner.edge.equals(config.edge().value()))
                 .ifPresentOrElse(owner -> run = owner.run, this::beginRuns);
@@ -273,7 +278,7 @@ final class FieldJournal implements Journal {
     /** Whether there is memory to retain a publication of this size. */
     private boolean canRetain(RetainedKey key, int bytes) {
         return retainedBytes.get() - retained.getOrDefault(pin(key), Charge.NONE).bytes + memory(bytes)
-                <= config.edgeSettings().retainedBytes();
+                <= config.edgeSettings().retainedBytes().orElse(DEFAULT_RETAINED_BYTES);
     }
 
     /** By how many bytes the user's retained memory would grow with a publication of this size. Thread-safe. */

@@ -140,7 +140,9 @@ final class SecuredStack implements AutoCloseable {
     }
 
     private EdgeConfig.Builder secure(EdgeConfig.Builder builder) {
-        return builder.set("security.file", file)
+        // A test fills the memory for retained messages, which would take long with the default.
+        return builder.set("edge.retained-bytes", 64 << 20)
+                .set("security.file", file)
                 .set("security.reload", "50ms")
                 .set("mqtt.tls.user-from-certificate", true);
     }

@@ -78,7 +78,7 @@ public record EdgeConfig(
         own.queueMessages().ifPresent(messages -> atLeast(problems, "edge.queue-messages", messages, 1));
         atLeast(problems, "edge.queue-bytes", own.queueBytes(), 0);
         atLeast(problems, "edge.buffer-bytes", own.bufferBytes(), 0);
-        atLeast(problems, "edge.retained-bytes", own.retainedBytes(), 0);
+        atLeast(problems, "edge.retained-bytes", own.retainedBytes().orElse(0L), 0);
         own.locationMaxAge().ifPresent(age -> positive(problems, "edge.location-max-age", age));
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("; ", problems));

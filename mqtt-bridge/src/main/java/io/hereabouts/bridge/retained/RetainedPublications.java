@@ -27,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetainedPublications implements RetainedSource, DeliveryInterceptor {
 
+    /** Holds a payload of 1,000 bytes for each device, even if all devices have to fit into the share of one user. */
+    private static final long BYTES_PER_DEVICE = 2_048;
+
+    /** The default holds at least this many devices, because every edge also keeps the messages of the other edges. */
+    private static final int MIN_DEVICES = 100_000;
+
     private final EdgeConfig config;
     private final Admin admin;
     private final Supplier<Generations> generations;
@@ -45,7 +51,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
             Supplier<Generations> generations,
             Subscriptions subscriptions,
             Outboxes outboxes) {
-        RetainedTable table = new RetainedTable(config.edgeSettings().retainedBytes());
+        RetainedTable table = new RetainedTable(maxBytes(config));
         this.config = config;
         this.admin = admin;
         this.generations = generations;
@@ -57,6 +63,14 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         loop.every(EdgeLoop.SWEEP, () -> reader.follow(subscriptions.neighborhoods()));
         metrics.gauge("hereabouts.edge.retained", table::size);
         metrics.gauge("hereabouts.edge.retained.bytes", table::bytes);
+    }
+
+    /** Returns {@code edge.retained-bytes}, or by default enough for one message from each device of a full edge. */
+    static long maxBytes(EdgeConfig config) {
+        return config.edgeSettings()
+                .retainedBytes()
+                .orElse(BYTES_PER_DEVICE
+                        * Math.max(MIN_DEVICES, config.listeners().maxConnections()));
     }
 
     /** Where publications with RETAIN are written. Thread-safe. */

@@ -231,9 +231,8 @@ public interface StackSettings {
         @WithDefault("drop")
         SlowClients slowClients();
 
-        /** Memory for retained publications about entities, in bytes; beyond it no more of them are retained. */
-        @WithDefault("67108864")
-        long retainedBytes();
+        /** Memory for retained messages, in bytes. The default depends on {@code mqtt.max-connections}. */
+        Optional<Long> retainedBytes();
 
         /** For so long after its receipt the location of a client counts; absent: for ever. */
         Optional<Duration> locationMaxAge();
