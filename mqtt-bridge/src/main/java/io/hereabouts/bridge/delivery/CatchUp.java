@@ -205,7 +205,7 @@ final class CatchUp {
         outbox.progress.edge = edge;
         outbox.progress.offset = Objects.requireNonNull(resumeAt.remove(outbox));
         outbox.progress.cut = OptionalLong.empty();
-        outbox.changed = true;
+        outbox.markChanged();
         follow(outbox);
     }
 
@@ -246,7 +246,7 @@ final class CatchUp {
         for (Outbox outbox : List.copyOf(cohort.members)) {
             remove(outbox);
             outbox.progress.catchingUp = false;
-            outbox.changed = true;
+            outbox.markChanged();
             subscriptions.caughtUp(outbox.client);
         }
     }

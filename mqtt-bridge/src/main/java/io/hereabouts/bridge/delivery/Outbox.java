@@ -66,6 +66,9 @@ public final class Outbox {
      */
     boolean changed;
 
+    /** Whether the next call of {@link Outboxes#takeActiveClients} returns this client. */
+    boolean watched;
+
     /** See {@link Link.Options#upgradesQos}. The last connection's choice also applies while the client is offline. */
     boolean upgradesQos;
 
@@ -86,6 +89,8 @@ public final class Outbox {
     private long qos0HeadIndex;
     private long loadedBytes;
     private long queueBytes;
+    private int countedInFlight;
+    private int countedWaiting;
     private boolean loading;
 
     /** The state that ends with a connection. */
@@ -154,6 +159,7 @@ public final class Outbox {
         }
         window.copies().forEach(this::unload);
         waiting.front().forEach(this::unload);
+        account();
     }
 
     /** Queues a copy, and sends it at the next {@link #flush} if it can. */
@@ -167,6 +173,7 @@ public final class Outbox {
                 load(copy, message);
             }
             waiting.add(copy);
+            outboxes.watch(this);
         }
         pump(now);
     }
@@ -291,7 +298,7 @@ public final class Outbox {
     private void release(Copy copy) {
         unload(copy);
         copy.state = Copy.State.RECEIVED;
-        changed = true;
+        markChanged();
         window.schedule(copy);
         store(copy);
     }
@@ -367,13 +374,17 @@ public final class Outbox {
         account();
     }
 
-    /** Reports the present size of the queue to the shared budget and to {@link LongestQueues}. */
+    /** Reports the present size of the queue to the shared budget, the totals of the edge, and {@link LongestQueues}. */
     void account() {
         if (waiting.bytes() != queueBytes) {
             outboxes.queues.add(user, waiting.bytes() - queueBytes);
             queueBytes = waiting.bytes();
         }
         outboxes.longestQueues.update(this);
+        outboxes.inFlight += window.size() - countedInFlight;
+        countedInFlight = window.size();
+        outboxes.waiting += waiting.size() + qos0.size() - countedWaiting;
+        countedWaiting = waiting.size() + qos0.size();
     }
 
     private boolean sendQos0(Connection to, long now) {
@@ -500,7 +511,9 @@ public final class Outbox {
     }
 
     private void confirmLossReport(Copy copy) {
-        changed |= copy.reportedLost > 0;
+        if (copy.reportedLost > 0) {
+            markChanged();
+        }
         lost -= copy.reportedLost;
         withdrawLossReport(copy);
     }
@@ -590,7 +603,7 @@ public final class Outbox {
     private void finish(Copy copy) {
         unload(copy);
         copy.state = Copy.State.DONE;
-        changed = true;
+        markChanged();
     }
 
     /**
@@ -676,9 +689,14 @@ public final class Outbox {
         return window.size() > 0 ? window.copies().iterator().next() : waiting.peek();
     }
 
+    void markChanged() {
+        changed = true;
+        outboxes.watch(this);
+    }
+
     void countLoss() {
         lost++;
-        changed = true;
+        markChanged();
     }
 
     /** Whether the session ends with its present connection, so that no cursor lists its copies. */

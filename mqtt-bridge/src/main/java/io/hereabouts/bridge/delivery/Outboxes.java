@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,10 +72,13 @@ public final class Outboxes {
     final SharedBudget queues;
     final LongestQueues longestQueues = new LongestQueues();
     int round;
+    long inFlight;
+    long waiting;
 
     private final MessageLoader loader;
     private final Map<String, Outbox> byClient = new HashMap<>();
     final Set<String> needingCursor = new HashSet<>();
+    private final List<Outbox> watched = new ArrayList<>();
     private final List<Outbox> unflushed = new ArrayList<>();
     private final OrphanedCopies orphans;
     private final LastDrops drops = new LastDrops();
@@ -162,6 +164,7 @@ public final class Outboxes {
 
     /** The edge's Kafka topic was recreated, so its offsets begin again. */
     void rewind(EdgeId edge) {
+        byClient.values().forEach(this::watch);
         byClient.values().stream()
                 .filter(outbox -> outbox.progress.edge.equals(edge))
                 .forEach(outbox -> outbox.progress.offset = 0);
@@ -185,6 +188,28 @@ public final class Outboxes {
     public void flush() {
         unflushed.forEach(Outbox::flush);
         unflushed.clear();
+    }
+
+    void watch(Outbox outbox) {
+        if (!outbox.watched) {
+            outbox.watched = true;
+            watched.add(outbox);
+        }
+    }
+
+    /**
+     * Returns the clients whose stored cursors may have become outdated in this round. Idle sessions are left out, unless
+     * they detect events. Must be called once at the end of each round.
+     */
+    public List<String> takeActiveClients() {
+        List<String> clients = new ArrayList<>(fanOut.events.clients());
+        for (Outbox outbox : watched) {
+            clients.add(outbox.client);
+            // Copies of this round make the outbox lag if they are still there at the end of the next round.
+            outbox.watched = !outbox.isEmpty() && (outbox.hasChanged() || !outbox.isLagging());
+        }
+        watched.removeIf(outbox -> !outbox.watched);
+        return clients;
     }
 
     /** Begins a round: the time between two checkpoints. */
@@ -327,11 +352,14 @@ public final class Outboxes {
         return outbox == null ? new Backlog(0, 0) : outbox.backlog();
     }
 
-    /** The sum over all clients; linear in their number. */
-    public long total(ToIntFunction<Backlog> of) {
-        return byClient.values().stream()
-                .mapToLong(outbox -> of.applyAsInt(outbox.backlog()))
-                .sum();
+    /** The sum of {@link Backlog#inFlight} over all clients. */
+    public long inFlight() {
+        return inFlight;
+    }
+
+    /** The sum of {@link Backlog#waiting} over all clients. */
+    public long waiting() {
+        return waiting;
     }
 
     /** The memory that payloads and queues take, in bytes. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -117,6 +118,11 @@ public final class Events implements SubscriptionTable.DetectionListener {
     /** Whether the client has a subscription to events. */
     public boolean areDetectedFor(String client) {
         return byClient.containsKey(client);
+    }
+
+    /** The clients that have a subscription to events; a view. */
+    public Set<String> clients() {
+        return Collections.unmodifiableSet(byClient.keySet());
     }
 
     /**

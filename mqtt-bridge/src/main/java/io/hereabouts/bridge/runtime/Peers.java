@@ -61,7 +61,8 @@ public final class Peers {
 
     /** Whether another edge has written no checkpoint for this time. Time before this edge's start does not count. */
     public boolean isSilent(String edge, Duration time) {
-        return !edge.equals(self.value()) && round - heardIn.getOrDefault(edge, 0L) > time.dividedBy(ROUND);
+        return !edge.equals(self.value())
+                && round - heardIn.getOrDefault(edge, 0L) > time.toMillis() / ROUND.toMillis();
     }
 
     /** Whether another edge has shut down cleanly, or has been {@linkplain #isSilent silent} for this time. */

@@ -87,8 +87,8 @@ public final class SessionService {
         Outboxes outboxes = deliveries.outboxes();
         metrics.gauge("hereabouts.edge.sessions", directory()::sessions);
         metrics.gauge("hereabouts.edge.connections", directory()::connections);
-        metrics.sampledGauge(loop, "hereabouts.edge.in.flight", () -> outboxes.total(Outboxes.Backlog::inFlight));
-        metrics.sampledGauge(loop, "hereabouts.edge.queued", () -> outboxes.total(Outboxes.Backlog::waiting));
+        metrics.sampledGauge(loop, "hereabouts.edge.in.flight", outboxes::inFlight);
+        metrics.sampledGauge(loop, "hereabouts.edge.queued", outboxes::waiting);
         metrics.sampledGauge(loop, "hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
         metrics.sampledGauge(loop, "hereabouts.edge.tracks.bytes", deliveries.events()::bytes);
     }

@@ -14,7 +14,6 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +66,10 @@ final class SessionWriter {
     private final SharedSubscriptions shared;
     private final Owner owner;
     private final Set<OwnClaim> dirty = new LinkedHashSet<>();
+
+    /** The claims whose stored cursor is lagging, in the order of their last writes. */
+    private final Set<OwnClaim> laggingClaims = new LinkedHashSet<>();
+
     private List<SessionLog.Entry> entries = new ArrayList<>();
     private List<Runnable> waiters = new ArrayList<>();
     private long bytes;
@@ -159,6 +162,7 @@ final class SessionWriter {
 
     /** Cancels the claim's pending write. The tasks that waited for the write run after the next commit. */
     void forget(OwnClaim own) {
+        laggingClaims.remove(own);
         dirty.remove(own);
         own.written.moveWaitersTo(waiters);
         schedule();
@@ -318,38 +322,43 @@ final class SessionWriter {
     }
 
     private void selectForRound() {
-        long now = clock.millis();
-        long consumed = deliveries.position().offset();
-        List<OwnClaim> stale = new ArrayList<>();
-        for (OwnClaim own : owner.claims().values()) {
-            WrittenSession written = own.written;
-            if (own.session == null || !written.cursor.hasQueue()) {
-                continue;
-            }
-            Outbox outbox = own.session.outbox;
-            boolean outdated = written.cursor == Cursor.LAGGING_QUEUE
-                    ? outbox.hasChanged()
-                    : outbox.isLagging()
-                            || (written.cursor == Cursor.CURRENT_QUEUE
-                                    && outbox.hasChanged()
-                                    && roundBegin.offset() <= written.offset);
-            long behind = consumed - written.offset;
-            // The consumer's offset decreases if its Kafka topic was recreated.
-            if (outdated || behind < 0) {
+        for (String client : deliveries.outboxes().takeActiveClients()) {
+            OwnClaim own = owner.claims().get(client);
+            if (own != null && own.session != null && isOutdated(own.written, own.session.outbox)) {
                 dirty.add(own);
-            } else if (written.cursor == Cursor.LAGGING_QUEUE
-                    && behind > 0
-                    && (stopping != null || behind >= REFRESH_RECORDS || now - written.at >= REFRESH_MILLIS)) {
-                stale.add(own);
             }
         }
-        stale.sort(Comparator.comparingLong(own -> own.written.offset));
-        dirty.addAll(stopping == null ? stale.subList(0, Math.min(stale.size(), REFRESHES_PER_ROUND)) : stale);
+        laggingClaims.stream()
+                .takeWhile(own -> needsRefresh(own.written))
+                .limit(stopping == null ? REFRESHES_PER_ROUND : Long.MAX_VALUE)
+                .forEach(dirty::add);
+    }
+
+    private boolean isOutdated(WrittenSession written, Outbox outbox) {
+        // The consumer's offset decreases if its Kafka topic was recreated.
+        boolean rewound = deliveries.position().offset() < written.offset;
+        return switch (written.cursor) {
+            case NONE, WILLS_ONLY -> false;
+            case EMPTY_QUEUE -> rewound || outbox.isLagging();
+            case CURRENT_QUEUE ->
+                rewound || outbox.isLagging() || (outbox.hasChanged() && roundBegin.offset() <= written.offset);
+            case LAGGING_QUEUE -> rewound || outbox.hasChanged();
+        };
+    }
+
+    private boolean needsRefresh(WrittenSession written) {
+        long behind = deliveries.position().offset() - written.offset;
+        return behind > 0
+                && (stopping != null || behind >= REFRESH_RECORDS || clock.millis() - written.at >= REFRESH_MILLIS);
     }
 
     private void write(OwnClaim own, boolean lagging) {
         List<SessionLog.Entry> next = new ArrayList<>();
         encoder.encode(own, lagging, clock.millis(), next);
+        laggingClaims.remove(own);
+        if (own.written.cursor == Cursor.LAGGING_QUEUE) {
+            laggingClaims.add(own);
+        }
         if (next.stream().anyMatch(entry -> size(entry) > TopicCatalogue.MAX_SESSION_RECORD_BYTES)) {
             next.removeIf(entry -> entry.value() != null && !entry.key().part().equals(SessionKey.CLAIM));
             loop.execute(() -> owner.tooLarge(own));

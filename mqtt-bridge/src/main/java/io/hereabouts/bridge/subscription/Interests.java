@@ -85,6 +85,7 @@ final class Interests {
     /** By partition of {@code filters}, the interests that wait for routers to apply an offset. */
     private final Map<AppliedPositions.Partition, Deadlines<State>> unapplied = new LinkedHashMap<>();
 
+    private final Map<NeighborhoodId, Integer> interestsByNeighborhood = new HashMap<>();
     private final Map<Long, Group> groups = new HashMap<>();
     private final RequestWindows windows = new RequestWindows();
 
@@ -114,6 +115,9 @@ final class Interests {
     /** Adds a holder to an interest. The waiter, if any, is notified when the interest is active, possibly at once. */
     void acquire(Interest interest, String descriptor, long now, @Nullable Waiter waiter) {
         State state = states.computeIfAbsent(interest, i -> new State(interest, descriptor));
+        if (state.holders == 0) {
+            interestsByNeighborhood.merge(interest.neighborhood(), 1, Integer::sum);
+        }
         if (state.holders++ == 0 && interest.isShared()) {
             groups.put(interest.group().handle(), interest.group());
         }
@@ -173,6 +177,8 @@ final class Interests {
         }
         if (--state.holders == 0) {
             states.remove(interest);
+            interestsByNeighborhood.computeIfPresent(
+                    interest.neighborhood(), (id, count) -> count == 1 ? null : count - 1);
             if (interest.isShared()) {
                 groups.remove(interest.group().handle());
             }
@@ -305,7 +311,7 @@ final class Interests {
 
     /** The neighborhoods of all interests, active or not. */
     Set<NeighborhoodId> neighborhoods() {
-        return states.keySet().stream().map(Interest::neighborhood).collect(Collectors.toSet());
+        return Set.copyOf(interestsByNeighborhood.keySet());
     }
 
     /** Whether there is nothing to wait for: the interest is active, or the resolver refuses it. */
