@@ -32,8 +32,11 @@ import picocli.CommandLine.Option;
         })
 final class BerlinBenchmark extends Benchmark {
     private static final double MAX_LAG_MILLIS = 1_000;
-    private static final int WARM_UP_WINDOW = 1_000;
+    private static final int WARM_UP_WINDOW = 4_000;
     private static final int PAYLOAD_BYTES = 100;
+
+    /** At the paper's rate, a publisher then writes about four messages at once. */
+    private static final Duration TICK = Duration.ofMillis(50);
 
     @Mixin
     private BerlinOptions berlin;
@@ -65,7 +68,11 @@ final class BerlinBenchmark extends Benchmark {
             progress.line("warm-up: " + warmUp + " s");
             rounds.add(load.atFullSpeed(WARM_UP_WINDOW, Duration.ofSeconds(warmUp)));
             progress.line(berlin.rate() + " publications per second: " + seconds + " s");
-            Round round = load.atRate(berlin.rate(), Duration.ofSeconds(seconds));
+            Duration stackBefore = fixture.stackCpu().orElseThrow();
+            Duration generatorBefore = generatorCpu();
+            Round round = load.atRateInTicks(berlin.rate(), Duration.ofSeconds(seconds), TICK);
+            Duration stack = fixture.stackCpu().orElseThrow().minus(stackBefore);
+            Duration generator = generatorCpu().minus(generatorBefore);
             rounds.add(round);
             load.invariants("stack", rounds, result);
             // in one open-loop round, a lag that grows shows in the slowest copies
@@ -73,11 +80,33 @@ final class BerlinBenchmark extends Benchmark {
             result.figure(Measurement.single("achieved rate", "publications/s", round.rate()))
                     .figure(Measurement.single(
                             "copies per publication", "copies", (double) round.expected() / round.published()))
+                    .figure(Measurement.single("matches per publication", "neighborhoods", matches(workload)))
+                    .figure(cpuPerPublication("stack", stack, round))
+                    .figure(cpuPerPublication("load generator", generator, round))
                     .figure(Measurement.single("p50", "ms", round.millis(50)))
                     .figure(p99)
                     .figure(Measurement.single("max", "ms", round.millis(100)))
                     .target(Target.atMost(MAX_LAG_MILLIS, p99));
         }
+    }
+
+    /** The CPU time of this process, which runs the publishers and the subscribers. */
+    private static Duration generatorCpu() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+
+    private static Measurement cpuPerPublication(String process, Duration cpu, Round round) {
+        return Measurement.single(process + ": CPU per publication", "µs", cpu.toNanos() / 1e3 / round.published());
+    }
+
+    /** The mean number of neighborhoods that contain a publisher. */
+    private static double matches(BerlinOptions.Workload workload) {
+        Set<EntityId> publishers = new HashSet<>(workload.publishers());
+        long matches = workload.neighborhoods().stream()
+                .flatMap(each -> each.entities().stream())
+                .filter(publishers::contains)
+                .count();
+        return (double) matches / publishers.size();
     }
 
     private Load.Plan plan(RunId run, BerlinOptions.Workload workload) {

@@ -41,6 +41,8 @@ final class Load implements AutoCloseable {
     /** Subscribers that connect at the same time. */
     private static final int CONCURRENT_CONNECTS = 16;
 
+    private static final long MAX_MESSAGES_PER_WRITE = 16;
+
     /**
      * What is published and to whom.
      *
@@ -241,6 +243,41 @@ final class Load implements AutoCloseable {
                 Template template = next();
                 await(round, template.publisher()::mayPublish);
                 publish(round, template, n, due);
+            }
+            return end(round);
+        } catch (IOException e) {
+            throw new MeasurementException("cannot publish", e);
+        }
+    }
+
+    /**
+     * As {@link #atRate}, for a high rate from many connections. The entities publish in turn. All messages of an entity
+     * that are due in a tick share one write, because a system call costs far more than a packet.
+     *
+     * @param tick how long the publishing thread sleeps when it has caught up; this adds to the latency
+     */
+    Round atRateInTicks(int perSecond, Duration duration, Duration tick)
+            throws MeasurementException, InterruptedException {
+        Round round = begin();
+        long begin = System.nanoTime();
+        int count = Math.toIntExact(duration.toMillis() * perSecond / 1_000);
+        int entities = templates.size();
+        try {
+            for (int from = 0; from < count; ) {
+                long due = 1 + (long) ((System.nanoTime() - begin) / 1e9 * perSecond);
+                int to = (int) Math.min(Math.min(count, due), from + MAX_MESSAGES_PER_WRITE * entities);
+                for (int first = from; first < Math.min(to, from + entities); first++) {
+                    Template template = templates.get(first % entities);
+                    for (int n = first; n < to; n += entities) {
+                        await(round, template.publisher()::mayPublish);
+                        publish(round, template, n, begin + TimeUnit.SECONDS.toNanos(n) / perSecond);
+                    }
+                }
+                writer.flush();
+                from = to;
+                if (to == due) {
+                    TimeUnit.NANOSECONDS.sleep(tick.toNanos());
+                }
             }
             return end(round);
         } catch (IOException e) {

@@ -59,6 +59,10 @@ class BenchmarksIT {
         assertThat(result.invariants())
                 .allMatch(Invariant::holds)
                 .contains(new Invariant("stack: acknowledged", 1_000, 1_000));
+        assertThat(result.figures())
+                .filteredOn(figure -> figure.of().endsWith("CPU per publication"))
+                .hasSize(2)
+                .allMatch(figure -> figure.median() > 0);
     }
 
     @Test
