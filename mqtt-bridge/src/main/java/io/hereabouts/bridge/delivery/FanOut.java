@@ -74,23 +74,31 @@ public final class FanOut {
     List<Recipient> expand(
             List<Long> handles, Message message, Predicate<Subscription> included, List<Detected> detected) {
         Publication publication = message.publication();
-        List<Subscription> unshared = new ArrayList<>();
+        List<Subscription> unshared = new ArrayList<>(handles.size());
         List<Recipient> recipients = new ArrayList<>();
+        List<Subscription> members = new ArrayList<>();
+        int[] candidates = {0};
+        Consumer<Subscription> test = subscription -> {
+            candidates[0]++;
+            if (included.test(subscription) && matches(subscription, message)) {
+                (subscription.isShared() ? members : unshared).add(subscription);
+            }
+        };
         for (long handle : handles) {
-            List<Subscription> members = new ArrayList<>(0);
-            forEachCandidate(handle, message, subscription -> {
-                if (included.test(subscription) && matches(subscription, message)) {
-                    (subscription.isShared() ? members : unshared).add(subscription);
-                }
-            });
+            forEachCandidate(handle, message, test);
             if (!members.isEmpty()) {
                 List<Subscription> chosen = ofChosenMember(members, message);
                 recipients.add(Recipients.of(chosen, qosFor(chosen.get(0).client(), message)));
+                members.clear();
             }
         }
+        metrics.candidates(candidates[0]);
         Map<String, Recipients> overlapping = new LinkedHashMap<>();
         for (Subscription subscription : unshared) {
-            if ((unshared.size() == 1 && detected.isEmpty()) || table.countOf(subscription.client()) == 1) {
+            Recipients ofClient = overlapping.get(subscription.client());
+            if (ofClient != null) {
+                ofClient.matched(subscription);
+            } else if ((unshared.size() == 1 && detected.isEmpty()) || table.countOf(subscription.client()) == 1) {
                 recipients.add(Recipients.of(subscription, qosFor(subscription.client(), message)));
             } else {
                 overlapping
@@ -155,8 +163,6 @@ public final class FanOut {
         Optional<Set<String>> near = unfenced > FEW
                 ? table.locations().candidates(Objects.requireNonNull(message.geofence()), unfenced)
                 : Optional.empty();
-        int[] count = {0};
-        Consumer<Subscription> counting = each.andThen(candidate -> count[0]++);
         if (near.isPresent() && near.get().stream().mapToLong(table::countOf).sum() <= (long) FEW * unfenced) {
             Set<String> clients = new HashSet<>(near.get());
             clients.addAll(table.fieldEdges());
@@ -165,14 +171,13 @@ public final class FanOut {
                     if (subscription.isRouted()
                             && subscription.topicFilter().matches(topic)
                             && subscription.handle() == handle) {
-                        counting.accept(subscription);
+                        each.accept(subscription);
                     }
                 }
             }
         } else {
-            table.forEachCandidate(handle, topic, message.location(), counting);
+            table.forEachCandidate(handle, topic, message.location(), each);
         }
-        metrics.candidates(count[0]);
     }
 
     /** The neighborhood needs no test here, because all candidates have a handle that a router has matched. */

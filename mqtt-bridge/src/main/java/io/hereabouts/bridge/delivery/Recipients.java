@@ -13,7 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Combines the matches and events of one publication for one client into copies. All subscriptions that are defined by
@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  */
 final class Recipients {
 
-    private static final Comparator<Subscription> BY_STRENGTH = Comparator.comparing(
-            Subscription::options,
-            Comparator.comparingInt(Subscription.Options::qos).thenComparing(Subscription.Options::retainAsPublished));
+    /** Orders by QoS, then by Retain As Published. */
+    private static final Comparator<Subscription> BY_STRENGTH = Comparator.comparingInt(
+            each -> 2 * each.options().qos() + (each.options().retainAsPublished() ? 1 : 0));
 
     private record Causes(List<Subscription> subscriptions, Set<String> events) {}
 
@@ -77,6 +77,7 @@ final class Recipients {
     }
 
     static Recipient of(Subscription subscription, int publishedQos, RetainFlag retain) {
+        Constraint.Name name = name(subscription);
         Integer identifier = subscription.options().identifier();
         return new Recipient(
                 subscription.client(),
@@ -84,7 +85,7 @@ final class Recipients {
                 identifier == null ? List.of() : List.of(identifier),
                 retain,
                 subscription.isShared() ? subscription.group() : null,
-                new CopyForm(prefix(subscription), names(subscription), List.of(), false));
+                new CopyForm(prefix(subscription), name == null ? List.of() : List.of(name), List.of(), false));
     }
 
     /** One copy for subscriptions of one client; the strongest decides on QoS and RETAIN. */
@@ -93,25 +94,29 @@ final class Recipients {
         if (subscriptions.size() == 1) {
             return one;
         }
-        List<Constraint.Name> names = subscriptions.stream()
-                .flatMap(each -> names(each).stream())
-                .distinct()
-                .toList();
+        Set<Constraint.Name> names = new LinkedHashSet<>(2 * subscriptions.size());
+        Set<Integer> identifiers = new LinkedHashSet<>();
+        for (Subscription each : subscriptions) {
+            Constraint.Name name = name(each);
+            if (name != null) {
+                names.add(name);
+            }
+            if (each.options().identifier() != null) {
+                identifiers.add(each.options().identifier());
+            }
+        }
         return new Recipient(
                 one.client(),
                 one.qos(),
-                subscriptions.stream()
-                        .flatMap(each -> Stream.ofNullable(each.options().identifier()))
-                        .distinct()
-                        .toList(),
+                List.copyOf(identifiers),
                 one.retain(),
                 one.group(),
-                new CopyForm(one.form().topicPrefix(), names, List.of(), false));
+                new CopyForm(one.form().topicPrefix(), List.copyOf(names), List.of(), false));
     }
 
-    private static List<Constraint.Name> names(Subscription subscription) {
+    private static Constraint.@Nullable Name name(Subscription subscription) {
         Constraint constraint = subscription.constraint();
-        return constraint instanceof Constraint.Named named && !named.isByTopic() ? List.of(named.id()) : List.of();
+        return constraint instanceof Constraint.Named named && !named.isByTopic() ? named.id() : null;
     }
 
     private static String prefix(Subscription subscription) {

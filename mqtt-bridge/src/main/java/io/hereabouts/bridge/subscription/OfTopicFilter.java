@@ -3,6 +3,7 @@ package io.hereabouts.bridge.subscription;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.topic.TopicFilter;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** The subscriptions with the same handle and topic filter, indexed by geofence. Confined to the edge loop. */
 final class OfTopicFilter {
 
+    final TopicFilter filter;
+
     private final Map<Subscription.Key, Subscription> unfenced = new LinkedHashMap<>(2);
 
     /** The subscriptions whose geofence has an area at present. */
@@ -19,6 +22,10 @@ final class OfTopicFilter {
 
     /** The index of {@link #fenced}; null until the first such subscription is added. */
     private @Nullable FenceIndex<Subscription> index;
+
+    OfTopicFilter(TopicFilter filter) {
+        this.filter = filter;
+    }
 
     /** @param area the area of the subscription's geofence; null if the subscription has no geofence */
     void add(Subscription subscription, @Nullable Area area) {

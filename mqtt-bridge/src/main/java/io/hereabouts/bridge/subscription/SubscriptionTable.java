@@ -7,6 +7,7 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Intersection;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.ArrayList;
@@ -218,7 +219,7 @@ public final class SubscriptionTable {
     public void forEachCandidate(long handle, String topic, @Nullable Location location, Consumer<Subscription> each) {
         OfHandle ofHandle = byHandle.get(handle);
         if (ofHandle != null) {
-            ofHandle.byFilter.forEachMatching(topic, same -> same.forEachCandidate(location, each));
+            ofHandle.forEachCandidate(topic, location, each);
         }
     }
 
@@ -393,6 +394,25 @@ public final class SubscriptionTable {
     private static final class OfHandle {
         private final Set<Subscription> all = new LinkedHashSet<>(2);
         private final TopicTree<OfTopicFilter> byFilter = new TopicTree<>();
+        private int filters;
+
+        /** If not null, the only entry of {@link #byFilter}. Testing one topic filter is faster than a tree search. */
+        private @Nullable OfTopicFilter onlyEntry;
+
+        void forEachCandidate(String topic, @Nullable Location location, Consumer<Subscription> each) {
+            if (onlyEntry == null) {
+                byFilter.forEachMatching(topic, same -> same.forEachCandidate(location, each));
+            } else if (onlyEntry.filter.matches(topic)) {
+                onlyEntry.forEachCandidate(location, each);
+            }
+        }
+
+        private OfTopicFilter newEntry(TopicFilter filter) {
+            OfTopicFilter entry = new OfTopicFilter(filter);
+            filters++;
+            onlyEntry = filters == 1 ? entry : null;
+            return entry;
+        }
 
         void add(Subscription subscription, @Nullable Area area) {
             all.add(subscription);
@@ -411,7 +431,7 @@ public final class SubscriptionTable {
                 return;
             }
             if (area != null || !subscription.constraint().isFenced()) {
-                byFilter.computeIfAbsent(subscription.topicFilter(), OfTopicFilter::new)
+                byFilter.computeIfAbsent(subscription.topicFilter(), () -> newEntry(subscription.topicFilter()))
                         .add(subscription, area);
             }
         }
@@ -422,6 +442,8 @@ public final class SubscriptionTable {
                 same.remove(subscription.key());
                 if (same.isEmpty()) {
                     byFilter.remove(subscription.topicFilter());
+                    filters--;
+                    onlyEntry = null;
                 }
             }
         }

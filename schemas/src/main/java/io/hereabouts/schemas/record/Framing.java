@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.record;
 
+import io.hereabouts.schemas.avro.Publication;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -100,8 +101,13 @@ public final class Framing {
                 out.reset();
                 out.write(0);
                 out.writeInt(schemas.idOf(schema));
-                writers.computeIfAbsent(schema, s -> new SpecificDatumWriter<>(s))
-                        .write(record, encoder);
+                if (record instanceof Publication publication) {
+                    // Avro's generated code writes the same bytes, without resolving each union at run time.
+                    publication.customEncode(encoder);
+                } else {
+                    writers.computeIfAbsent(schema, s -> new SpecificDatumWriter<>(s))
+                            .write(record, encoder);
+                }
                 encoder.flush();
                 return out.toByteArray();
             } catch (IOException e) {
