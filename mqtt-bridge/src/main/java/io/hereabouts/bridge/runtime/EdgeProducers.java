@@ -5,9 +5,12 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.producer.ProducerConfig;
 
 /**
  * The Kafka producers of an edge. They are separate so that leases and interests do not wait behind publications.
@@ -20,6 +23,12 @@ import java.util.function.BooleanSupplier;
 public record EdgeProducers(
         EdgeProducer publications, EdgeProducer qos2, EdgeProducer control, BooleanSupplier kafkaDown) {
 
+    /**
+     * How long a publication waits for others to share its request. A batch stays together on its way through the
+     * router and back, so this one wait saves requests at all four steps.
+     */
+    private static final int LINGER_MILLIS = 3;
+
     /** @throws IllegalStateException if Kafka is unavailable */
     public static EdgeProducers open(EdgeLifecycle lifecycle, EdgeConfig config, Generations generations) {
         KafkaConnection kafka = config.kafka();
@@ -31,9 +40,16 @@ public record EdgeProducers(
         lifecycle.checkReadiness(() ->
                 health.isDown() ? Optional.of("Kafka does not answer: publications are refused") : Optional.empty());
         return new EdgeProducers(
-                lifecycle.own(EdgeProducer.open(kafka, config.clientId("publications"), timeout, published, health)),
+                lifecycle.own(EdgeProducer.open(
+                        lingering(kafka), config.clientId("publications"), timeout, published, health)),
                 lifecycle.own(EdgeProducer.openWithoutTimeout(kafka, config.clientId("publications-qos-2"), published)),
                 lifecycle.own(EdgeProducer.open(kafka, config.clientId("control"), timeout, control, health)),
                 health::isDown);
+    }
+
+    private static KafkaConnection lingering(KafkaConnection kafka) {
+        Map<String, String> settings = new HashMap<>(kafka.settings());
+        settings.putIfAbsent("producer." + ProducerConfig.LINGER_MS_CONFIG, String.valueOf(LINGER_MILLIS));
+        return new KafkaConnection(kafka.bootstrapServers(), settings);
     }
 }
