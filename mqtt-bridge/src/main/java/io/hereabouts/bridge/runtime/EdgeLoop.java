@@ -3,10 +3,14 @@ package io.hereabouts.bridge.runtime;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,6 +47,10 @@ public final class EdgeLoop implements Executor, AutoCloseable {
     private final ExecutorService thread;
     private final ScheduledExecutorService timer;
     private final AtomicReference<@Nullable Runnable> probe = new AtomicReference<>();
+
+    /** Tasks with the same interval share a timer, so that an idle loop wakes up once for all of them. */
+    private final Map<Duration, List<Runnable>> periodic = new ConcurrentHashMap<>();
+
     private volatile @Nullable Thread current;
 
     /**
@@ -80,12 +88,22 @@ public final class EdgeLoop implements Executor, AutoCloseable {
 
     /** Runs the task at this interval after {@link #startTimers}. A run is skipped while the previous one is queued. */
     public void every(Duration interval, Runnable task) {
+        periodic.compute(interval, (same, known) -> {
+            List<Runnable> tasks = known == null ? startTimer(interval) : known;
+            tasks.add(task);
+            return tasks;
+        });
+    }
+
+    /** Returns the list of tasks that the new timer runs. */
+    private List<Runnable> startTimer(Duration interval) {
+        List<Runnable> tasks = new CopyOnWriteArrayList<>();
         AtomicBoolean queued = new AtomicBoolean();
         Runnable tick = () -> {
             if (queued.compareAndSet(false, true)) {
                 execute(() -> {
                     queued.set(false);
-                    task.run();
+                    tasks.forEach(this::guarded);
                 });
             }
         };
@@ -93,6 +111,7 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         var unused = timersStarted.thenRun(() -> {
             var unusedTimer = timer.scheduleAtFixedRate(tick, millis, millis, TimeUnit.MILLISECONDS);
         });
+        return tasks;
     }
 
     /** Starts the timers that {@link #every} has registered. Later ones start at once. */
