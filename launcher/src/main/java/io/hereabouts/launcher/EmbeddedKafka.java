@@ -144,6 +144,8 @@ public final class EmbeddedKafka implements AutoCloseable {
         s.put("transaction.state.log.min.isr", "1");
         s.put("group.initial.rebalance.delay.ms", "0");
         s.put("log.cleaner.dedupe.buffer.size", "8388608");
+        // By default, an idle controller writes and syncs an empty record twice a second.
+        s.put("metadata.max.idle.interval.ms", "0");
         // sized by the kernel, as those of our clients are
         s.put("socket.send.buffer.bytes", "-1");
         s.put("socket.receive.buffer.bytes", "-1");
