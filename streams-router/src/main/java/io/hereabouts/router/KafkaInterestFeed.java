@@ -64,7 +64,8 @@ final class KafkaInterestFeed implements InterestFeed, AutoCloseable {
      */
     static KafkaInterestFeed follow(RouterConfig config) {
         // The reader is unfiltered, because the last record of a partition can be a probe.
-        TopicReader reader = TopicReader.openUnfiltered(config.kafka().consumer("hereabouts-router-interests"));
+        TopicReader reader = TopicReader.openUnfiltered(
+                TopicReader.longPolling(config.kafka().consumer("hereabouts-router-interests")));
         try {
             KafkaInterestFeed feed = new KafkaInterestFeed(config, reader);
             feed.follower.start();

@@ -59,7 +59,7 @@ public final class DeliveryConsumer {
             EdgeMetrics metrics,
             Optional<LogPosition> checkpoint) {
         EdgeId edge = config.edge();
-        Map<String, Object> settings = config.kafka().consumer(config.clientId("deliveries"));
+        Map<String, Object> settings = TopicReader.longPolling(config.kafka().consumer(config.clientId("deliveries")));
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH_RECORDS);
         this.lifecycle = lifecycle;

@@ -130,8 +130,8 @@ final class RetainedReader {
             RetainedTable table,
             RetainedWriter writer,
             Supplier<Generations> generations) {
-        TopicReader reader =
-                lifecycle.own(TopicReader.open(config.kafka().committedConsumer(config.clientId("retained"))));
+        TopicReader reader = lifecycle.own(TopicReader.open(
+                TopicReader.longPolling(config.kafka().committedConsumer(config.clientId("retained")))));
         RetainedReader loaded =
                 new RetainedReader(lifecycle, config, loop, metrics, admin, reader, table, writer, generations);
         reader.assign(loaded.partitions).readToEnd(record -> loaded.log.apply(record, loaded.feed));
@@ -165,6 +165,10 @@ final class RetainedReader {
         Predicate<Retained> routed = retained ->
                 watermark.isReached(retained.position(), retained.key().entity());
         passRetainedBarrier(routed);
+        if (!table.isEmpty()) {
+            // Reading members assigns partitions and seeks in them, which would wait behind a long fetch.
+            reader.stopLongPolling();
+        }
         passMembersBarrier(routed);
         long now = loop.now();
         feed.tick(now);

@@ -12,6 +12,7 @@ import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.Generations;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -84,8 +85,10 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         if (!needed) {
             return;
         }
-        EntityReader loaded =
-                EntityReader.load(reader("entities"), config.topics().entities(), categories);
+        EntityReader loaded = EntityReader.load(
+                TopicReader.open(TopicReader.longPolling(settings("entities"))),
+                config.topics().entities(),
+                categories);
         start(loaded.follower());
         entities = loaded;
         if (before != null) {
@@ -101,7 +104,7 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         }
         followed = wanted;
         if (members == null) {
-            TopicReader reader = reader("filters");
+            TopicReader reader = TopicReader.open(settings("filters"));
             MembershipCache cache = new MembershipCache(
                     reader, config.topics(), generations, /* reportsEntries= */ false, /* recentBytes= */ 0);
             members = cache;
@@ -112,8 +115,8 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
         }
     }
 
-    private TopicReader reader(String part) {
-        return TopicReader.open(config.kafka().committedConsumer(config.clientId(part)));
+    private Map<String, Object> settings(String part) {
+        return config.kafka().committedConsumer(config.clientId(part));
     }
 
     private synchronized void start(TopicFollower follower) {

@@ -48,7 +48,7 @@ public final class SessionTopic implements SessionStore {
         this.config = config;
         this.loop = loop;
         this.reader = lifecycle
-                .own(TopicReader.open(config.kafka().consumer(config.clientId("sessions"))))
+                .own(TopicReader.open(TopicReader.longPolling(config.kafka().consumer(config.clientId("sessions")))))
                 .assign(config.topics().sessions());
         this.peers = new Peers(config.edge(), registry);
         reader.readToEnd(registry::apply);

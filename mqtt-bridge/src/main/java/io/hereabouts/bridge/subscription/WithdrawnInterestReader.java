@@ -35,7 +35,7 @@ final class WithdrawnInterestReader {
     static WithdrawnInterestReader follow(EdgeLifecycle lifecycle, EdgeConfig config) {
         WithdrawnInterestReader withdrawn = new WithdrawnInterestReader(config.edge());
         TopicReader reader = lifecycle
-                .own(TopicReader.open(config.kafka().consumer(config.clientId("interests"))))
+                .own(TopicReader.open(TopicReader.longPolling(config.kafka().consumer(config.clientId("interests")))))
                 .assign(config.topics().interests())
                 .seekToEnd();
         lifecycle.follow(TopicFollower.of(reader, withdrawn::read));

@@ -33,6 +33,7 @@ public final class EdgeExpiry implements TopicFollower.Task {
     private static final Logger LOG = LoggerFactory.getLogger(EdgeExpiry.class);
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
     private static final int SCANS_PER_EXPIRY = 10;
+    private static final int POLLS_PER_SCAN = 5;
 
     private final EdgesLog log;
     private final Supplier<EdgeRemoval> newRemoval;
@@ -103,7 +104,7 @@ public final class EdgeExpiry implements TopicFollower.Task {
                 scannedAt = System.nanoTime();
                 removal = newRemoval.get();
             }
-            log.read(event -> {});
+            log.read(Duration.ofNanos(scanIntervalNanos / POLLS_PER_SCAN), event -> {});
             if (System.nanoTime() - scannedAt > scanIntervalNanos && isOwner.getAsBoolean()) {
                 scannedAt = System.nanoTime();
                 scan(removal);

@@ -78,7 +78,8 @@ public final class StateRestorer {
         Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(assignment.owned());
         FilterInventory inventory = new FilterInventory(assignment::owns);
         RestoredInterests interests = new RestoredInterests();
-        TopicReader filters = TopicReader.openUnfiltered(kafka.consumer("hereabouts-resolver-filters-follower"));
+        TopicReader filters = TopicReader.openUnfiltered(
+                TopicReader.longPolling(kafka.consumer("hereabouts-resolver-filters-follower")));
         Restored restored = null;
         try {
             if (!filters.assign(filterPartitions(filters)).readToEnd(record -> read(record, inventory), cancelled)

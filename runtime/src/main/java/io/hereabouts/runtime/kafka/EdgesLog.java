@@ -46,7 +46,8 @@ public final class EdgesLog implements AutoCloseable {
         this.clientId = clientId;
         this.partition = new TopicPartition(topics.edges(), 0);
         // probes carry the log append time, by which leases expire
-        this.reader = TopicReader.openUnfiltered(kafka.consumer(clientId)).assign(List.of(partition));
+        this.reader = TopicReader.openUnfiltered(TopicReader.longPolling(kafka.consumer(clientId)))
+                .assign(List.of(partition));
     }
 
     /** What was read so far. */
@@ -72,7 +73,7 @@ public final class EdgesLog implements AutoCloseable {
         }
     }
 
-    /** Reads on until the condition holds; false if it did not in time. */
+    /** Reads on until a condition on the {@link #registry} holds; false if it did not in time. */
     public boolean await(BooleanSupplier condition, Duration timeout) {
         return await(condition, timeout, event -> {});
     }
@@ -80,17 +81,23 @@ public final class EdgesLog implements AutoCloseable {
     private boolean await(BooleanSupplier condition, Duration timeout, Consumer<EdgeEvent> each) {
         long end = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - end > 0) {
+            long left = end - System.nanoTime();
+            if (left < 0) {
                 return false;
             }
-            read(each);
+            read(Duration.ofNanos(left).plusMillis(1), each);
         }
         return true;
     }
 
-    /** Polls once; passes on each event after the registry has applied it. */
+    /** Polls once, for up to 1 s; passes on each event after the registry has applied it. */
     public void read(Consumer<EdgeEvent> each) {
         reader.poll().forEach(record -> apply(record, each));
+    }
+
+    /** As {@link #read(Consumer)}, but waits at most this long for a record. */
+    public void read(Duration wait, Consumer<EdgeEvent> each) {
+        reader.poll(wait).forEach(record -> apply(record, each));
     }
 
     private void apply(ConsumerRecord<byte[], byte[]> record, Consumer<EdgeEvent> each) {

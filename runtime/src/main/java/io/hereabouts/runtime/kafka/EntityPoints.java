@@ -43,7 +43,7 @@ public final class EntityPoints {
         if (categories.isEmpty()) {
             return Optional.empty();
         }
-        TopicReader reader = TopicReader.open(kafka.committedConsumer(clientId));
+        TopicReader reader = TopicReader.open(TopicReader.longPolling(kafka.committedConsumer(clientId)));
         try {
             reader.assign(topics.entities()).readToEnd(this::apply);
         } catch (RuntimeException e) {

@@ -78,7 +78,7 @@ public final class GenerationsTopic implements HealthCheck, AutoCloseable {
             Duration timeout,
             Consumer<Generations> onChange)
             throws InterruptedException, TimeoutException {
-        Map<String, Object> settings = kafka.consumer(clientId);
+        Map<String, Object> settings = TopicReader.longPolling(kafka.consumer(clientId));
         settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Math.toIntExact(timeout.toMillis()));
         TopicReader reader = TopicReader.open(settings).assign(List.of(new TopicPartition(topics.generations(), 0)));
         GenerationsTopic topic = new GenerationsTopic(reader, topics.generation(), onChange);

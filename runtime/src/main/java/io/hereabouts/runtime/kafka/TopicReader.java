@@ -8,9 +8,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -25,39 +27,65 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Reads manually assigned partitions on the caller's thread: once to their end, or continuously under a
  * {@link TopicFollower}. Skips probes and records without a key. Operations that wait for Kafka throw its
  * {@link TimeoutException} after {@code default.api.timeout.ms}, 30 s unless set. For one thread at a time.
+ *
+ * <p>A broker answers a fetch as soon as it has records, or else after {@code fetch.max.wait.ms}. Every other request
+ * of the consumer waits behind that fetch, so fetches last only 100 ms unless the reader uses {@link #longPolling}.
  */
 public final class TopicReader implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration LONG_POLL = Duration.ofSeconds(1);
     private static final int DEFAULT_TIMEOUT_MILLIS = 30_000;
 
-    // Closing a consumer and asking for end offsets both wait for the fetch in flight, so fetches must be short.
+    /** Well below the 10 s without an answer after which a {@link TopicFollower} reports an outage. */
+    private static final int LONG_FETCH_WAIT_MILLIS = 3_000;
+
     private static final int FETCH_WAIT_MILLIS = 100;
     private static final int ONE_OFF_FETCH_WAIT_MILLIS = 10;
 
+    private final Map<String, Object> settings;
     private final String clientId;
     private final Duration timeout;
     private final boolean unfiltered;
-    private final KafkaConsumer<byte[], byte[]> consumer;
-    private final Metric fetchTotal;
+    private volatile KafkaConsumer<byte[], byte[]> consumer;
+    private boolean isLongPolling;
+    private Metric fetchTotal;
     private double fetches;
     private long unansweredNanos;
     private boolean resetsToEnd;
+    private boolean hasPolled;
 
     private TopicReader(Map<String, Object> settings, boolean unfiltered) {
         Map<String, Object> all = new HashMap<>(settings);
         all.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, FETCH_WAIT_MILLIS);
         all.putIfAbsent(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, DEFAULT_TIMEOUT_MILLIS);
+        this.settings = all;
+        this.isLongPolling = Objects.equals(all.get(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), LONG_FETCH_WAIT_MILLIS);
         this.clientId = String.valueOf(all.get(ConsumerConfig.CLIENT_ID_CONFIG));
         this.unfiltered = unfiltered;
         this.consumer = new KafkaConsumer<>(all);
         this.timeout =
                 Duration.ofMillis(Long.parseLong(String.valueOf(all.get(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG))
                         .strip()));
-        this.fetchTotal = consumer.metrics().values().stream()
+        this.fetchTotal = fetchTotalOf(consumer);
+    }
+
+    static Metric fetchTotalOf(KafkaConsumer<?, ?> consumer) {
+        return consumer.metrics().values().stream()
                 .filter(metric -> metric.metricName().name().equals("fetch-total"))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /**
+     * Returns a copy of a consumer's settings with which an idle reader fetches only every 3 s. Records still arrive at
+     * once. Use it for a reader that keeps its partitions and reads them in order: after the first poll, a seek or a new
+     * partition takes effect up to 3 s late.
+     */
+    public static Map<String, Object> longPolling(Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, LONG_FETCH_WAIT_MILLIS);
+        return all;
     }
 
     /**
@@ -140,9 +168,38 @@ public final class TopicReader implements AutoCloseable {
         return this;
     }
 
-    /** The current end of each assigned partition; asks Kafka. */
+    /** The current end of each assigned partition; asks Kafka. After a poll, this calls {@link #stopLongPolling}. */
     public Map<TopicPartition, Long> endOffsets() {
+        if (hasPolled) {
+            stopLongPolling();
+        }
         return consumer.endOffsets(consumer.assignment());
+    }
+
+    /**
+     * Ends {@link #longPolling} for good, if the reader uses it. Kafka cannot cancel a fetch, so a new {@link #consumer}
+     * continues at the positions of the old one.
+     */
+    public void stopLongPolling() {
+        if (!isLongPolling) {
+            return;
+        }
+        Map<TopicPartition, Long> positions = new HashMap<>();
+        consumer.assignment().forEach(partition -> positions.put(partition, consumer.position(partition)));
+        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, FETCH_WAIT_MILLIS);
+        // Two open consumers must not have the same client id.
+        settings.put(ConsumerConfig.CLIENT_ID_CONFIG, clientId + "-2");
+        var next = new KafkaConsumer<byte[], byte[]>(settings);
+        next.assign(positions.keySet());
+        positions.forEach(next::seek);
+        try {
+            close();
+        } finally {
+            consumer = next;
+            fetchTotal = fetchTotalOf(next);
+            fetches = 0;
+            isLongPolling = false;
+        }
     }
 
     /** Whether all records before these offsets have been read. Ignores partitions that are no longer assigned. */
@@ -178,7 +235,7 @@ public final class TopicReader implements AutoCloseable {
             if (cancelled.getAsBoolean()) {
                 return false;
             }
-            poll().forEach(onRecord);
+            poll(POLL).forEach(onRecord);
             long before = lag;
             lag = lagBehind(ends);
             if (lag < before) {
@@ -190,13 +247,14 @@ public final class TopicReader implements AutoCloseable {
         return true;
     }
 
-    /** The next records; waits up to 200 ms for some. */
+    /** The next records; waits up to 200 ms for some, or 1 s with {@link #longPolling}. */
     public List<ConsumerRecord<byte[], byte[]>> poll() {
-        return poll(POLL);
+        return poll(isLongPolling ? LONG_POLL : POLL);
     }
 
     /** The next records; waits at most this long for some. Needs an assignment. */
     public List<ConsumerRecord<byte[], byte[]>> poll(Duration wait) {
+        hasPolled = true;
         long begin = System.nanoTime();
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(wait);
         // A poll does not fail while Kafka is down. A healthy broker answers even a fetch that finds nothing.
@@ -267,6 +325,11 @@ public final class TopicReader implements AutoCloseable {
 
     @Override
     public void close() {
-        consumer.close();
+        if (isLongPolling) {
+            // Ending the fetch session would wait behind the fetch. The broker evicts unused sessions itself.
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        } else {
+            consumer.close();
+        }
     }
 }

@@ -74,6 +74,36 @@ class TopicFollowerIT {
     }
 
     @Test
+    void shouldNotFetchAgainWhileALongPollWaits() throws Exception {
+        try (TopicReader idle = longPollingReader();
+                TopicReader busy = reader()) {
+            idle.readToEnd(this::see);
+            while (fetches(busy) < 6) {
+                idle.poll(Duration.ofMillis(10));
+                busy.poll(Duration.ofMillis(10));
+            }
+
+            assertThat(fetches(idle)).isLessThan(5);
+        }
+    }
+
+    @Test
+    void shouldReadEachRecordOnceWhenLongPollingStops() throws Exception {
+        write("a");
+        try (TopicReader reader = longPollingReader()) {
+            var first = reader.consumer();
+            reader.readToEnd(this::see);
+            assertThat(reader.consumer()).isSameAs(first);
+            write("b");
+
+            reader.readToEnd(this::see);
+
+            assertThat(reader.consumer()).isNotSameAs(first);
+            assertThat(seen).containsExactly("a", "b");
+        }
+    }
+
+    @Test
     void shouldContinueAfterABugAndDieOfAnError() throws Exception {
         try (TopicFollower follower = follower(reader(), TIMEOUT)) {
             follower.start();
@@ -155,6 +185,15 @@ class TopicFollowerIT {
 
         assertThat(stoppedCleanly).isCompletedWithValue(true);
         assertThat(follower.dead()).isEmpty();
+    }
+
+    private static double fetches(TopicReader reader) {
+        return (double) TopicReader.fetchTotalOf(reader.consumer()).metricValue();
+    }
+
+    private TopicReader longPollingReader() {
+        return TopicReader.open(TopicReader.longPolling(kafka.consumer("test-long")))
+                .assign(topic);
     }
 
     private TopicReader reader() {

@@ -48,6 +48,9 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntitiesFeed.class);
 
+    /** How often an incomplete change set is examined again while no record arrives. */
+    private static final Duration BARRIER_POLL = Duration.ofMillis(200);
+
     private final InMemoryWorld world;
     private final MeterRegistry meters;
     private final List<TopicPartition> partitions;
@@ -72,7 +75,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         this.meters = meters;
         List.of("undecodable_entity", "bad_batch").forEach(this::dropped);
         this.partitions = partitions(topics);
-        Map<String, Object> settings = kafka.committedConsumer("hereabouts-entities");
+        Map<String, Object> settings = TopicReader.longPolling(kafka.committedConsumer("hereabouts-entities"));
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 20_000);
         this.reader = TopicReader.openUnfiltered(settings).assign(partitions);
         this.committed = TopicReader.open(kafka.committedConsumer("hereabouts-entities-committed"))
@@ -211,12 +214,12 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
                 loadedOrStopped.countDown();
                 return;
             }
-            reader.poll().forEach(this::read);
+            reader.poll(BARRIER_POLL).forEach(this::read);
         }
     }
 
     private void follow() {
-        reader.poll().forEach(this::read);
+        (assembler.last() == 0 ? reader.poll() : reader.poll(BARRIER_POLL)).forEach(this::read);
         for (Numbered next = next(); next != null; next = next()) {
             world.apply(next.changes(), next.version());
         }
