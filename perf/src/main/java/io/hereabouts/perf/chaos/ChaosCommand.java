@@ -36,6 +36,10 @@ public final class ChaosCommand extends Benchmark {
     @Range(min = 10, max = 100_000)
     private int rate = 100;
 
+    @Option(names = "--devices", description = "additional devices with a session and a will, which fail over together")
+    @Range(min = 0, max = 10_000)
+    private int devices;
+
     @Option(
             names = "--faults",
             paramLabel = "FAULT",
@@ -83,8 +87,9 @@ public final class ChaosCommand extends Benchmark {
         if (brokers == 1 && faults().contains(Fault.BROKER)) {
             throw new IllegalArgumentException("the fault broker needs --brokers " + CLUSTER_SIZE);
         }
-        if (soak && (moves > 0 || faults != null)) {
-            throw new IllegalArgumentException("--soak has no faults, expected neither --faults nor --moves");
+        if (soak && (moves > 0 || faults != null || devices > 0)) {
+            throw new IllegalArgumentException(
+                    "--soak has no faults, expected none of --faults, --moves and --devices");
         }
         if (soak && minutes() < MIN_SOAK_MINUTES) {
             throw new IllegalArgumentException(
@@ -121,7 +126,7 @@ public final class ChaosCommand extends Benchmark {
                 ? Schedule.ofMoves(seed, moves, ChaosStack.EDGES, ChaosLoad.CLIENTS_PER_EDGE)
                 : Schedule.of(seed, faults(), ChaosStack.EDGES, ChaosStack.ROUTERS, 60 * minutes);
         ChaosStack.Layout layout = new ChaosStack.Layout(brokers, faults().contains(Fault.POSTGIS), Map.of());
-        ChaosTest.run(schedule, seed, rate, layout, progress, result);
+        ChaosTest.run(schedule, seed, rate, devices, layout, progress, result);
     }
 
     /** Only a soak run has targets, and they are its purpose. */

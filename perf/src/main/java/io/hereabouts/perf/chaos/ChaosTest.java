@@ -79,12 +79,14 @@ final class ChaosTest {
     /**
      * Starts a stack, lets the schedule happen, and stops it.
      *
+     * @param devices the size of the {@link ChaosCrowd}
      * @throws MeasurementException if something does not start
      */
     static void run(
             List<Step> schedule,
             long seed,
             int rate,
+            int devices,
             ChaosStack.Layout layout,
             Progress progress,
             Result.Builder result)
@@ -95,13 +97,15 @@ final class ChaosTest {
                 Roaming roaming = new Roaming(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
                 Fleet fleet = new Fleet(city, seed);
+                ChaosCrowd crowd = new ChaosCrowd(stack.addresses(), seed);
                 Presence presence = new Presence(stack.addresses())) {
             if (layout.brokers() > 1) {
                 checkDurability(stack.wiring(), result);
             }
             presence.start();
+            presence.addAll(crowd.start(devices, rate));
             fleet.start(city, roaming, FIXES_PER_SECOND);
-            new ChaosTest(stack, roaming, load, presence, rate, result, progress).run(schedule, fleet);
+            new ChaosTest(stack, roaming, load, presence, rate, result, progress).run(schedule, fleet, crowd);
         }
     }
 
@@ -112,7 +116,7 @@ final class ChaosTest {
         result.invariant("warnings of topics check", 0, warnings.size());
     }
 
-    private void run(List<Step> schedule, Fleet fleet) throws InterruptedException {
+    private void run(List<Step> schedule, Fleet fleet, ChaosCrowd crowd) throws InterruptedException {
         long begin = System.nanoTime();
         Duration eventTimeout = TIMEOUT;
         for (Step step : schedule) {
@@ -127,6 +131,7 @@ final class ChaosTest {
             }
         }
         fleet.finish(eventTimeout, result);
+        crowd.finish(eventTimeout, result);
         report((System.nanoTime() - begin) / 1e9);
     }
 

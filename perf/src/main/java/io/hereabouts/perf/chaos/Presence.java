@@ -31,9 +31,24 @@ import java.util.function.Consumer;
 final class Presence implements AutoCloseable {
     private static final int DEVICES = 20;
     private static final String TOPIC_PREFIX = "presence/";
-    private static final String ONLINE = "online";
-    private static final String OFFLINE = "offline";
+    static final String ONLINE = "online";
+    static final String OFFLINE = "offline";
     private static final long POLL_MILLIS = 500;
+
+    /** A device whose presence is verified. */
+    interface Device {
+        String id();
+
+        boolean isConnected();
+
+        /** Whether the device has lost its connection, and stays away until {@link #reappear}. */
+        boolean hasVanished();
+
+        /** @param turn increases by one from device to device, and from fault to fault */
+        void beforeFault(int turn);
+
+        void reappear();
+    }
 
     /** What a device does during a fault. */
     private enum Behavior {
@@ -72,17 +87,22 @@ final class Presence implements AutoCloseable {
             observers.add(new Observer(edge, client, live, retained));
         }
         for (int number = 0; number < DEVICES; number++) {
-            Device device = new Device("device-" + number, number * edges.size() / DEVICES);
+            ProxiedDevice device = new ProxiedDevice("device-" + number, number * edges.size() / DEVICES);
             devices.add(device);
-            MqttClients.await("connect " + device.id, device.client.async().connect());
+            MqttClients.await("connect " + device.id(), device.client.async().connect());
         }
+    }
+
+    /** Verifies the presence of these devices, too. */
+    void addAll(List<Device> more) {
+        devices.addAll(more);
     }
 
     /** Gives each device its behavior for the fault that is about to happen. The behaviors rotate from fault to fault. */
     void beforeFault() {
         int turn = faults++;
         for (Device device : devices) {
-            device.behave(Behavior.values()[turn++ % Behavior.values().length]);
+            device.beforeFault(turn++);
         }
     }
 
@@ -101,13 +121,14 @@ final class Presence implements AutoCloseable {
                 // Subscribing again makes the edge send the retained messages again.
                 MqttClients.subscribe(observer.client(), TOPIC_PREFIX + "#", 1);
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            // Each retained message gets a millisecond to arrive.
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS + devices.size());
             violations = devices.stream()
                     .flatMap(device -> violations(device).stream())
                     .toList();
         } while (!violations.isEmpty() && System.nanoTime() - deadline < 0);
         for (Device device : devices) {
-            if (device.vanished) {
+            if (device.hasVanished()) {
                 verifiedOffline++;
             } else {
                 verifiedOnline++;
@@ -118,20 +139,40 @@ final class Presence implements AutoCloseable {
     }
 
     private List<String> violations(Device device) {
-        if (!device.vanished && !device.client.isConnected()) {
-            return List.of(device.id + " cannot reconnect");
+        if (!device.hasVanished() && !device.isConnected()) {
+            return List.of(device.id() + " cannot reconnect");
         }
-        String expected = device.vanished ? OFFLINE : ONLINE;
+        String expected = device.hasVanished() ? OFFLINE : ONLINE;
         List<String> violations = new ArrayList<>();
         for (Observer observer : observers) {
-            String live = observer.live().get(TOPIC_PREFIX + device.id);
-            String retained = observer.retained().get(TOPIC_PREFIX + device.id);
+            String live = observer.live().get(TOPIC_PREFIX + device.id());
+            String retained = observer.retained().get(TOPIC_PREFIX + device.id());
             if (!expected.equals(live) || !expected.equals(retained)) {
                 violations.add("%s is %s, but edge-%d last delivered %s and retains %s"
-                        .formatted(device.id, expected, observer.edge(), live, retained));
+                        .formatted(device.id(), expected, observer.edge(), live, retained));
             }
         }
         return violations;
+    }
+
+    /** The retained message that reports the state of a device. */
+    static Mqtt5Publish state(String id, String payload) {
+        return MqttPackets.message(TOPIC_PREFIX + id, MqttQos.AT_LEAST_ONCE, payload)
+                .extend()
+                .retain(true)
+                .build();
+    }
+
+    static void publishOnline(String id, MqttTestClient client) {
+        var unused = client.publishAsync(state(id, ONLINE))
+                .thenAcceptAsync(
+                        ack -> {
+                            // An edge may refuse the message while Kafka is unavailable.
+                            if (ack.code() == Mqtt5PubAckReasonCode.QUOTA_EXCEEDED.getCode() && client.isConnected()) {
+                                publishOnline(id, client);
+                            }
+                        },
+                        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
     }
 
     void report(Result.Builder result) {
@@ -145,7 +186,7 @@ final class Presence implements AutoCloseable {
     }
 
     /** A client behind its own proxy, which chooses the edge and makes the client vanish. Thread-safe. */
-    private final class Device {
+    private final class ProxiedDevice implements Device {
         private final String id;
         private final FaultProxy proxy;
         private final MqttTestClient client;
@@ -153,7 +194,7 @@ final class Presence implements AutoCloseable {
         private Behavior behavior = Behavior.RECONNECTS_IF_DISCONNECTED;
         private volatile boolean vanished;
 
-        Device(String id, int edge) throws MeasurementException {
+        ProxiedDevice(String id, int edge) throws MeasurementException {
             this.id = id;
             this.edge = edge;
             MqttAddress address = edges.get(edge);
@@ -164,35 +205,35 @@ final class Presence implements AutoCloseable {
             }
             this.client = started.add(
                     Roaming.reconnecting(new MqttAddress(address.host(), proxy.port()), id, message -> {}, () -> {})
-                            .configure(mqtt -> mqtt.willPublish(state(OFFLINE))
-                                    .addConnectedListener(context -> publishOnline())
+                            .configure(mqtt -> mqtt.willPublish(state(id, OFFLINE))
+                                    .addConnectedListener(context -> connected())
                                     .addDisconnectedListener(context -> disconnected()))
                             .build());
         }
 
-        private Mqtt5Publish state(String payload) {
-            return MqttPackets.message(TOPIC_PREFIX + id, MqttQos.AT_LEAST_ONCE, payload)
-                    .extend()
-                    .retain(true)
-                    .build();
+        private void connected() {
+            publishOnline(id, client);
         }
 
-        private void publishOnline() {
-            var unused = client.publishAsync(state(ONLINE))
-                    .thenAcceptAsync(
-                            ack -> {
-                                // An edge may refuse the message while Kafka is unavailable.
-                                if (ack.code() == Mqtt5PubAckReasonCode.QUOTA_EXCEEDED.getCode()
-                                        && client.isConnected()) {
-                                    publishOnline();
-                                }
-                            },
-                            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+        @Override
+        public String id() {
+            return id;
         }
 
-        synchronized void behave(Behavior next) {
-            behavior = next;
-            switch (next) {
+        @Override
+        public boolean isConnected() {
+            return client.isConnected();
+        }
+
+        @Override
+        public boolean hasVanished() {
+            return vanished;
+        }
+
+        @Override
+        public synchronized void beforeFault(int turn) {
+            behavior = List.of(Behavior.values()).get(turn % Behavior.values().length);
+            switch (behavior) {
                 case VANISHES -> vanish();
                 case MOVES_AND_LEAVES_CONNECTION_HALF_OPEN ->
                     proxy.redirect(edges.get(edge).port(), true);
@@ -216,7 +257,8 @@ final class Presence implements AutoCloseable {
             proxy.cut();
         }
 
-        synchronized void reappear() {
+        @Override
+        public synchronized void reappear() {
             behavior = Behavior.RECONNECTS_IF_DISCONNECTED;
             vanished = false;
             proxy.restore();
