@@ -25,7 +25,7 @@ class OptionsTest {
                 "route throughput --records 0 --rounds 0 --neighborhoods 9|--records is 0, expected 100 to&--rounds is 0, expected 1 to 100&--neighborhoods is 9, expected 10 to",
                 "route sustain --size 20 --entities 10|--entities is 10, expected at least --size",
                 "e2e publish --rate 0 --payload 23 --qos 2|--rate is 0, expected 1 to&--payload is 23, expected 24 to&--qos is 2, expected 0 to 1",
-                "e2e flood --subscribers 0 --crowd 0|--subscribers is 0, expected 1 to&--crowd is 0, expected 1 to",
+                "e2e connections failover --subscribers 0 --devices 0|--subscribers is 0, expected 1 to&--devices is 0, expected 1 to",
                 "e2e subscribe --subscriptions 0 --entities 1001|--subscriptions is 0&--entities is 1001",
                 "e2e publish --kafka 127.0.0.1:9092|--kafka and --mqtt belong together",
                 "e2e publish --mqtt 127.0.0.1:1883|--kafka and --mqtt belong together",

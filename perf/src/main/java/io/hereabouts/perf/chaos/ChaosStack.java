@@ -5,6 +5,7 @@ import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.chaos.Step.Part;
+import io.hereabouts.perf.harness.KafkaCluster;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Progress;
@@ -79,7 +80,7 @@ final class ChaosStack implements AutoCloseable {
         this.directory = keep(TempDirectory.create()).path();
         try {
             progress.line("starting Kafka");
-            this.kafka = keep(new KafkaCluster(directory, layout.brokers(), layout.brokerSettings()));
+            this.kafka = keep(KafkaCluster.start(directory, layout.brokers(), layout.brokerSettings()));
             kafka.startAll();
             settings.putAll(kafka.stackSettings());
             startAll(city, layout.withPostgis(), progress);

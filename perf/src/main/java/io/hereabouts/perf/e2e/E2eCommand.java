@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
             EventsBenchmark.class,
             BacklogBenchmark.class,
             ConnectBenchmark.class,
-            FloodBenchmark.class,
+            ConnectionsBenchmark.class,
             BerlinBenchmark.class,
             AlternativesBenchmark.class
         })

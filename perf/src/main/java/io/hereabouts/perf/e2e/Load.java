@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -25,7 +26,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,7 @@ final class Load implements AutoCloseable {
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
     private static final int SESSION_EXPIRY_SECONDS = 600;
     private static final int WRITE_BYTES = 1 << 16;
+    private static final int BATCH_BYTES = 1 << 14;
 
     /** Subscribers that connect at the same time. */
     private static final int CONCURRENT_CONNECTS = 16;
@@ -94,6 +98,30 @@ final class Load implements AutoCloseable {
                     seed);
         }
 
+        /**
+         * A plan in which one subscriber gets every message. Each message names its entity.
+         *
+         * @param publishers at most one for each entity is used
+         * @param subscribes false if a {@link Crowd} receives the messages in place of the subscriber
+         */
+        static Plan toOne(int entities, int publishers, int qos, int payload, boolean subscribes) {
+            RunId run = RunId.random();
+            List<Subscription> subscriptions =
+                    subscribes ? List.of(new Subscription(List.of(), run.prefix() + "/#")) : List.of();
+            return new Plan(
+                    run.value(),
+                    run.prefix(),
+                    IntStream.range(0, entities)
+                            .mapToObj(number -> "e/" + number)
+                            .toList(),
+                    true,
+                    Math.min(entities, publishers),
+                    List.of(new Subscriber(subscriptions, entity -> true, false)),
+                    qos,
+                    payload,
+                    0);
+        }
+
         /** How many subscribers want the messages of an entity. */
         int copies(int entity) {
             return (int)
@@ -127,6 +155,7 @@ final class Load implements AutoCloseable {
     private final PacketWriter writer = new PacketWriter(WRITE_BYTES);
     private final LongAdder foreign = new LongAdder();
     private final LongAdder discarded = new LongAdder();
+    private final LongAdder received = new LongAdder();
     private final Random random;
     private int rounds;
     private volatile @Nullable Round current;
@@ -318,6 +347,76 @@ final class Load implements AutoCloseable {
         }
     }
 
+    /** As {@link #atFullSpeed}, for many publishers and one copy of each message. */
+    Round saturate(int window, Duration duration) throws MeasurementException, InterruptedException {
+        Round round = begin();
+        return publishInTurn(round, duration, offered -> window - round.inFlight());
+    }
+
+    /**
+     * Offers a rate that the broker may be unable to accept. A publisher skips its messages while the broker does not
+     * read from its connection, and does not delay the other publishers.
+     */
+    Round offer(double perSecond, Duration duration) throws MeasurementException, InterruptedException {
+        long begin = System.nanoTime();
+        return publishInTurn(
+                begin(), duration, offered -> (long) ((System.nanoTime() - begin) / 1e9 * perSecond) - offered);
+    }
+
+    /**
+     * Publishes about the entities in turn. Once a millisecond, each connection gets one write with its due messages.
+     *
+     * @param due maps the number of messages that were published or skipped so far to the number that is due now
+     */
+    private Round publishInTurn(Round round, Duration duration, LongUnaryOperator due)
+            throws MeasurementException, InterruptedException {
+        try {
+            List<PacketWriter> writers = new ArrayList<>();
+            for (Template template : templates.subList(0, plan.publishers())) {
+                template.publisher().limitSendBuffer(BATCH_BYTES);
+                writers.add(new PacketWriter(BATCH_BYTES + 2 * plan.payload()));
+            }
+            BitSet touched = new BitSet();
+            long end = System.nanoTime() + duration.toNanos();
+            long offered = 0;
+            int sequence = 0;
+            for (long now = System.nanoTime(); now - end < 0; now = System.nanoTime()) {
+                for (long left = due.applyAsLong(offered); left > 0; left--) {
+                    int entity = (int) (offered++ % templates.size());
+                    int publisher = entity % writers.size();
+                    Template template = templates.get(entity);
+                    touched.set(publisher);
+                    if (!writers.get(publisher).isHalfFull()
+                            && template.publisher().mayPublish()) {
+                        publish(writers.get(publisher), round, template, sequence++, now);
+                    }
+                }
+                for (int p = touched.nextSetBit(0); p >= 0; p = touched.nextSetBit(p + 1)) {
+                    writers.get(p).tryFlush();
+                }
+                touched.clear();
+                clients.check();
+                TimeUnit.MILLISECONDS.sleep(1);
+            }
+            for (PacketWriter each : writers) {
+                each.flush();
+            }
+            return end(round);
+        } catch (IOException e) {
+            throw new MeasurementException("cannot publish", e);
+        }
+    }
+
+    /** The number of messages that subscribers have received in all rounds, duplicates included. Thread-safe. */
+    long received() {
+        return received.sum();
+    }
+
+    /** Returns a listener that counts the messages of any other client as those of the plan's first subscriber. */
+    LoadClient.Listener firstSubscriber() {
+        return new Listener(0);
+    }
+
     private Round begin() {
         Round round = new Round(rounds++, plan.subscribers().size(), templates.size());
         current = round;
@@ -350,11 +449,15 @@ final class Load implements AutoCloseable {
     }
 
     private void publish(Round round, Template template, int sequence, long due) throws IOException {
+        publish(writer, round, template, sequence, due);
+    }
+
+    private void publish(PacketWriter to, Round round, Template template, int sequence, long due) throws IOException {
         byte[] payload = new PayloadHeader(plan.run(), round.number(), sequence, due).payload(plan.payload());
         round.published(template.copies());
         byte[] properties = template.properties().remove();
         template.properties().add(properties);
-        template.publisher().publish(writer, plan.qos(), template.topic(), properties, payload);
+        template.publisher().publish(to, plan.qos(), template.topic(), properties, payload);
     }
 
     /** Notifies the current round of what one client gets. */
@@ -389,6 +492,7 @@ final class Load implements AutoCloseable {
                     || header.round() != round.number()) {
                 foreign.increment();
             } else {
+                received.increment();
                 round.received(subscriber, header, entity, nanos);
             }
         }

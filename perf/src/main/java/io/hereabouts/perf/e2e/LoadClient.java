@@ -1,12 +1,19 @@
 package io.hereabouts.perf.e2e;
 
 import java.io.IOException;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -20,7 +27,7 @@ final class LoadClient {
     private static final int PUBLISH = 3;
     private static final int PUBACK = 4;
     private static final int SUBACK = 9;
-    private static final int FIRST_FAILURE_CODE = 0x80;
+    static final int FIRST_FAILURE_CODE = 0x80;
     private static final int MAX_PACKET_ID = 65_535;
     private static final int SMALL_PACKET_BYTES = 256;
     private static final byte[] NOTHING = {};
@@ -35,9 +42,11 @@ final class LoadClient {
 
     private final SocketChannel channel;
     private final Listener listener;
-    private final BlockingQueue<Integer> reasonCodes = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Integer> connack = new CompletableFuture<>();
+    private final Map<Integer, CompletableFuture<Integer>> subacks = new ConcurrentHashMap<>();
     private final AtomicInteger unanswered = new AtomicInteger();
     private volatile int receiveMaximum = MAX_PACKET_ID;
+    private volatile boolean sessionPresent;
     private int packetId;
     private byte[] partialPacket = NOTHING;
 
@@ -49,16 +58,40 @@ final class LoadClient {
 
     /** Starts a new session and waits for the CONNACK. */
     void connect(String id, int expirySeconds) throws IOException, InterruptedException {
-        new PacketWriter(SMALL_PACKET_BYTES).connect(channel, id, expirySeconds).flush();
-        await("CONNECT of " + id);
+        await("CONNECT of " + id, connectAsync(new PacketWriter.Connect(id, true, expirySeconds, List.of(), null)));
+    }
+
+    /** Sends the CONNECT, and completes with the reason code of the CONNACK. A refusal closes the connection. */
+    CompletableFuture<Integer> connectAsync(PacketWriter.Connect connect) throws IOException {
+        new PacketWriter(SMALL_PACKET_BYTES).connect(channel, connect).flush();
+        return connack;
+    }
+
+    /** The Session Present flag of the CONNACK. */
+    boolean isSessionPresent() {
+        return sessionPresent;
     }
 
     /** Subscribes and waits for the SUBACK. */
     void subscribe(String topicFilter, int qos, String... userProperties) throws IOException, InterruptedException {
+        await("SUBSCRIBE to " + topicFilter, subscribeAsync(topicFilter, qos, userProperties));
+    }
+
+    /** Sends a SUBSCRIBE, and completes with the reason code of the SUBACK. */
+    CompletableFuture<Integer> subscribeAsync(String topicFilter, int qos, String... userProperties)
+            throws IOException {
+        CompletableFuture<Integer> suback = new CompletableFuture<>();
+        packetId = packetId % MAX_PACKET_ID + 1;
+        subacks.put(packetId, suback);
         new PacketWriter(SMALL_PACKET_BYTES)
-                .subscribe(channel, topicFilter, qos, PacketWriter.userProperties(userProperties))
+                .subscribe(channel, packetId, topicFilter, qos, PacketWriter.userProperties(userProperties))
                 .flush();
-        await("SUBSCRIBE to " + topicFilter);
+        return suback;
+    }
+
+    /** Limits the socket's send buffer, which Linux otherwise lets grow to megabytes. */
+    void limitSendBuffer(int bytes) throws IOException {
+        channel.setOption(StandardSocketOptions.SO_SNDBUF, bytes);
     }
 
     /** Whether the broker's Receive Maximum allows another PUBLISH. */
@@ -77,10 +110,12 @@ final class LoadClient {
         writer.publish(channel, qos == 0 ? 0 : packetId, topic, properties, payload);
     }
 
-    /** Ends session and connection. */
-    void disconnect() {
+    /** Ends the connection. The session expires after this many seconds. */
+    void disconnect(int expirySeconds) {
         try (channel) {
-            new PacketWriter(SMALL_PACKET_BYTES).disconnect(channel).flush();
+            new PacketWriter(SMALL_PACKET_BYTES)
+                    .disconnect(channel, expirySeconds)
+                    .flush();
         } catch (IOException e) {
             // the connection is gone already, and the session will expire
         }
@@ -128,19 +163,28 @@ final class LoadClient {
             }
             case CONNACK -> {
                 receiveMaximum = receiveMaximum(packet.position(2));
-                reasonCodes.add(packet.get(1) & 0xFF);
+                sessionPresent = packet.get(0) != 0;
+                int code = packet.get(1) & 0xFF;
+                if (code >= FIRST_FAILURE_CODE) {
+                    channel.close();
+                }
+                connack.complete(code);
             }
-            case SUBACK -> reasonCodes.add(packet.get(packet.limit() - 1) & 0xFF);
+            case SUBACK ->
+                Objects.requireNonNull(subacks.remove((int) packet.getChar()))
+                        .complete(packet.get(packet.limit() - 1) & 0xFF);
             default ->
                 throw new IOException("the broker sent packet type %d, reason code 0x%02X"
                         .formatted(firstByte >> 4, packet.hasRemaining() ? packet.get() : 0));
         }
     }
 
-    private void await(String request) throws IOException, InterruptedException {
-        Integer code = reasonCodes.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        if (code == null) {
-            throw new IOException("no answer to " + request + " within " + TIMEOUT.toSeconds() + " s");
+    private static void await(String request, Future<Integer> answer) throws IOException, InterruptedException {
+        int code;
+        try {
+            code = answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("no answer to " + request + " within " + TIMEOUT.toSeconds() + " s", e);
         }
         if (code >= FIRST_FAILURE_CODE) {
             throw new IOException("%s was refused with reason code 0x%02X".formatted(request, code));

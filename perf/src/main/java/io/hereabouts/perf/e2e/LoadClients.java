@@ -51,6 +51,13 @@ final class LoadClients implements AutoCloseable {
     /** Connects one more, with a new session. */
     LoadClient connect(String id, int expirySeconds, LoadClient.Listener listener)
             throws IOException, InterruptedException {
+        LoadClient client = open(listener);
+        client.connect(id, expirySeconds);
+        return client;
+    }
+
+    /** Opens one more TCP connection, without sending a CONNECT. */
+    LoadClient open(LoadClient.Listener listener) throws IOException {
         SocketChannel channel = SocketChannel.open();
         LoadClient client = new LoadClient(channel, listener);
         try {
@@ -66,7 +73,6 @@ final class LoadClients implements AutoCloseable {
         }
         clients.add(client);
         selector.wakeup();
-        client.connect(id, expirySeconds);
         return client;
     }
 
@@ -128,12 +134,18 @@ final class LoadClients implements AutoCloseable {
 
     @Override
     public void close() {
+        disconnect(0);
+    }
+
+    /** Ends the thread and all connections. The sessions expire after this many seconds. */
+    void disconnect(int expirySeconds) {
         try {
             selector.close();
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot close the selector", e);
         } finally {
-            clients.forEach(LoadClient::disconnect);
+            clients.forEach(client -> client.disconnect(expirySeconds));
+            clients.clear();
         }
     }
 }

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class PacketWriter {
 
     private static final int FIXED_HEADER_BYTES = 5;
+    private static final int CLEAN_START = 0x02;
+    private static final int WILL_AT_QOS_1 = 0x0C;
     private static final int USER_PROPERTY = 0x26;
     private static final byte SESSION_EXPIRY_INTERVAL = 0x11;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -40,7 +43,12 @@ final class PacketWriter {
 
     /** User Properties, given as name, value, name, value; preceded by the Property Length. */
     static byte[] userProperties(String... namesAndValues) {
+        return properties(new byte[0], namesAndValues);
+    }
+
+    private static byte[] properties(byte[] otherProperties, String... namesAndValues) {
         ByteArrayOutputStream properties = new ByteArrayOutputStream();
+        properties.writeBytes(otherProperties);
         for (int i = 0; i < namesAndValues.length; i += 2) {
             properties.write(USER_PROPERTY);
             properties.writeBytes(string(namesAndValues[i]));
@@ -53,22 +61,45 @@ final class PacketWriter {
         return all.toByteArray();
     }
 
-    /** CONNECT with Clean Start 1 and without Keep Alive. */
-    PacketWriter connect(SocketChannel to, String clientId, int expirySeconds) throws IOException {
-        byte[] id = string(clientId);
-        begin(to, 0x10, 16 + id.length)
-                .put(string("MQTT"))
-                .put(new byte[] {5, 0x02, 0, 0, 5, SESSION_EXPIRY_INTERVAL})
-                .putInt(expirySeconds)
-                .put(id);
+    /**
+     * The content of a CONNECT without Keep Alive.
+     *
+     * @param userProperties names and values in turn
+     * @param willTopic the topic name of a will at QoS 1, whose payload is the client id; null for no will
+     */
+    record Connect(
+            String clientId,
+            boolean cleanStart,
+            int expirySeconds,
+            List<String> userProperties,
+            @Nullable String willTopic) {}
+
+    PacketWriter connect(SocketChannel to, Connect connect) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        int flags = (connect.cleanStart() ? CLEAN_START : 0) | (connect.willTopic() == null ? 0 : WILL_AT_QOS_1);
+        byte[] expiry = ByteBuffer.allocate(5)
+                .put(SESSION_EXPIRY_INTERVAL)
+                .putInt(connect.expirySeconds())
+                .array();
+        body.writeBytes(string("MQTT"));
+        body.writeBytes(new byte[] {5, (byte) flags, 0, 0});
+        body.writeBytes(properties(expiry, connect.userProperties().toArray(String[]::new)));
+        body.writeBytes(string(connect.clientId()));
+        if (connect.willTopic() != null) {
+            body.writeBytes(userProperties());
+            body.writeBytes(string(connect.willTopic()));
+            body.writeBytes(string(connect.clientId()));
+        }
+        begin(to, 0x10, body.size()).put(body.toByteArray());
         return this;
     }
 
-    /** SUBSCRIBE with packet id 1; {@code properties} as of {@link #userProperties}. */
-    PacketWriter subscribe(SocketChannel to, String topicFilter, int qos, byte[] properties) throws IOException {
+    /** SUBSCRIBE; {@code properties} as of {@link #userProperties}. */
+    PacketWriter subscribe(SocketChannel to, int packetId, String topicFilter, int qos, byte[] properties)
+            throws IOException {
         byte[] filter = string(topicFilter);
         begin(to, 0x82, 3 + properties.length + filter.length)
-                .putShort((short) 1)
+                .putShort((short) packetId)
                 .put(properties)
                 .put(filter)
                 .put((byte) qos);
@@ -96,9 +127,9 @@ final class PacketWriter {
         begin(to, 0x40, 2).putShort(packetId);
     }
 
-    /** DISCONNECT that ends the session. */
-    PacketWriter disconnect(SocketChannel to) throws IOException {
-        begin(to, 0xE0, 7).put(new byte[] {0, 5, SESSION_EXPIRY_INTERVAL}).putInt(0);
+    /** DISCONNECT with this Session Expiry Interval; 0 ends the session. */
+    PacketWriter disconnect(SocketChannel to, int expirySeconds) throws IOException {
+        begin(to, 0xE0, 7).put(new byte[] {0, 5, SESSION_EXPIRY_INTERVAL}).putInt(expirySeconds);
         return this;
     }
 
@@ -118,6 +149,18 @@ final class PacketWriter {
             LockSupport.parkNanos(RETRY_NANOS);
         }
         buffer.clear();
+    }
+
+    /** Writes as much as the socket accepts without waiting, and keeps the rest in the buffer. */
+    void tryFlush() throws IOException {
+        if (channel != null && buffer.position() > 0) {
+            channel.write(buffer.flip());
+            buffer.compact();
+        }
+    }
+
+    boolean isHalfFull() {
+        return buffer.position() >= buffer.remaining();
     }
 
     private ByteBuffer begin(SocketChannel to, int firstByte, int remainingLength) throws IOException {

@@ -7,7 +7,6 @@ import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.replay.mqtt.MqttAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -74,10 +73,7 @@ final class PublishBenchmark extends Benchmark {
             throw new IllegalArgumentException(
                     "--earlier-build starts both stacks, expected neither --kafka nor --plain");
         }
-        if (!Files.isDirectory(earlierBuild.resolve("perf"))) {
-            throw new IllegalArgumentException("--earlier-build is " + earlierBuild
-                    + ", expected the lib directory of a build, which contains perf/");
-        }
+        StackOptions.requireBuild(earlierBuild);
         return Map.of("baseline", "an earlier build");
     }
 

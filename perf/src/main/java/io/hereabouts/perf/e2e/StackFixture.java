@@ -14,15 +14,19 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The stack that is measured. What was started for it ends when it is closed. For one thread. */
@@ -31,6 +35,8 @@ final class StackFixture implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
     private static final Duration ACCEPTED_WITHIN = Duration.ofSeconds(60);
     private static final long RETRY_NANOS = 100_000_000;
+    private static final int IDLE_TIMEOUT_SECONDS = 30;
+    private static final double IDLE_CORES = 0.7;
 
     private final Deque<ChildProcess> started = new ArrayDeque<>();
     private final TempDirectory directory;
@@ -39,6 +45,7 @@ final class StackFixture implements AutoCloseable {
     private final MqttAddress edge;
     private @Nullable ChildProcess plain;
     private @Nullable ChildProcess stack;
+    private @Nullable Mosquitto mosquitto;
     private final boolean isExternal;
 
     private StackFixture(StackOptions options, @Nullable Path lib, TempDirectory directory, Progress progress)
@@ -108,6 +115,33 @@ final class StackFixture implements AutoCloseable {
         return Optional.ofNullable(plain).map(ChildProcess::cpuTime);
     }
 
+    /** The process of a stack that was started here. */
+    ChildProcess process() {
+        return Objects.requireNonNull(stack);
+    }
+
+    /** Returns a meter of the mean number of cores that the running JVMs of this fixture have used since this call. */
+    DoubleSupplier coresFromNow() {
+        List<ChildProcess> running =
+                started.stream().filter(ChildProcess::isAlive).toList();
+        LongSupplier cpuNanos = () ->
+                running.stream().mapToLong(each -> each.cpuTime().toNanos()).sum();
+        long before = cpuNanos.getAsLong();
+        long begin = System.nanoTime();
+        return () -> (cpuNanos.getAsLong() - before) / (double) (System.nanoTime() - begin);
+    }
+
+    /** Waits up to 30 s until the work of earlier steps is done, such as the removal of their subscriptions. */
+    void awaitIdle() throws InterruptedException {
+        for (int second = 0; second < IDLE_TIMEOUT_SECONDS; second++) {
+            DoubleSupplier cores = coresFromNow();
+            TimeUnit.SECONDS.sleep(1);
+            if (cores.getAsDouble() < IDLE_CORES) {
+                return;
+            }
+        }
+    }
+
     /** The edge to be measured. */
     MqttAddress edge() {
         return edge;
@@ -144,11 +178,19 @@ final class StackFixture implements AutoCloseable {
 
     /** Starts one more edge of the stack. */
     MqttAddress secondEdge(String id) throws MeasurementException, InterruptedException {
+        return address(startEdge(id));
+    }
+
+    /** As {@link #secondEdge}, for a caller that stops, kills or samples the process. */
+    ChildProcess startEdge(String id) throws MeasurementException, InterruptedException {
         progress.line("starting a second edge");
         Map<String, String> own = new HashMap<>(settings);
         own.putAll(Map.of("data", directory.path().resolve(id).toString(), "mqtt.host", LOOPBACK, "mqtt.port", "0"));
-        return new MqttAddress(
-                LOOPBACK, keep(Processes.edge(id, own, isExternal)).port("mqtt"));
+        return keep(Processes.edge(id, own, isExternal));
+    }
+
+    static MqttAddress address(ChildProcess edge) throws InterruptedException {
+        return new MqttAddress(LOOPBACK, edge.port("mqtt"));
     }
 
     /** Starts a field edge whose uplink is at this port of the loopback address. */
@@ -194,6 +236,14 @@ final class StackFixture implements AutoCloseable {
         return new MqttAddress(LOOPBACK, port);
     }
 
+    /** Returns the address of a Mosquitto broker, which the first call starts. */
+    MqttAddress mosquitto() throws IOException, InterruptedException {
+        if (mosquitto == null) {
+            mosquitto = Mosquitto.start(directory.path());
+        }
+        return mosquitto.address();
+    }
+
     private ChildProcess keep(ChildProcess process) {
         started.push(process);
         return process;
@@ -201,6 +251,9 @@ final class StackFixture implements AutoCloseable {
 
     @Override
     public void close() {
+        if (mosquitto != null) {
+            mosquitto.close();
+        }
         while (!started.isEmpty()) {
             started.pop().stop();
         }

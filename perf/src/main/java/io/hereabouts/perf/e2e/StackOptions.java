@@ -2,6 +2,8 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.replay.mqtt.MqttAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,21 @@ final class StackOptions implements Benchmark.Options {
             showDefaultValue = Visibility.NEVER,
             description = "a setting of the stack")
     private Map<String, String> settings = new LinkedHashMap<>();
+
+    /** The options of a stack that is started with these settings. */
+    static StackOptions of(Map<String, String> settings) {
+        StackOptions options = new StackOptions();
+        options.settings.putAll(settings);
+        return options;
+    }
+
+    /** @throws IllegalArgumentException if the value of {@code --earlier-build} is not the lib directory of a build */
+    static void requireBuild(Path lib) {
+        if (!Files.isDirectory(lib.resolve("perf"))) {
+            throw new IllegalArgumentException(
+                    "--earlier-build is " + lib + ", expected the lib directory of a build, which contains perf/");
+        }
+    }
 
     /** {@code host:port} of the running stack's Kafka; null if a stack is to be started. */
     @Nullable

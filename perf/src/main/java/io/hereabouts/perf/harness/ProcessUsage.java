@@ -29,6 +29,10 @@ public record ProcessUsage(long heapBytes, long threads, long fileHandles) {
         }
     }
 
+    public double heapMebibytes() {
+        return heapBytes / (double) (1 << 20);
+    }
+
     /** The reply of a child. */
     static Map<String, Long> ofThisProcess() {
         System.gc();

@@ -120,9 +120,10 @@ public final class Processes {
                 .toList();
     }
 
+    /** A JVM with the collector and compiler options of this JVM, and with its heap if that is 2g or more. */
     private static Jvm measured(Component component) {
         List<String> tuning = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.matches("-XX:(\\+Use\\w+GC|.*(Compiler|Inline).*)"))
+                .filter(option -> option.matches("-Xmx([2-9]|\\d{2,})g|-XX:(\\+Use\\w+GC|.*(Compiler|Inline).*)"))
                 .toList();
         return jvm(component).options(MEASURED_OPTIONS).options(tuning).options(inheritedOptions());
     }

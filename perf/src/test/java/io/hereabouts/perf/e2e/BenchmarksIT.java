@@ -17,8 +17,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each measurement of a stack for real, at a scale where its time says nothing: what counts is that its invariants hold. */
@@ -37,14 +39,21 @@ class BenchmarksIT {
     }
 
     @Test
-    void shouldServeTheOthersBesideThoseWhoDisturb() throws Exception {
-        Result result = Benchmarks.run("e2e flood --rate 50 --seconds 1 --warm-up 0 --rounds 2 --subscribers 2"
-                + " --crowd 30 --window 10 --payload 64");
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void shouldCompleteEveryCaseWithManyDevices() throws Exception {
+        Result result = Benchmarks.run("e2e connections --rate 50 --seconds 1 --warm-up 0 --rounds 1 --window 50"
+                + " --devices 30 --publishers 8 --subscribers 20 --geofences 50 --overload-seconds 2 --sessions 100");
 
-        Benchmarks.assertValid(result);
         assertThat(result.invariants())
-                .contains(new Invariant("measured: copies delivered", 2 * 4 * 50 * 2, 2 * 4 * 50 * 2))
-                .contains(new Invariant("crowd: copies delivered", 2 * 30, 2 * 30));
+                .allMatch(Invariant::holds)
+                .contains(new Invariant("cases completed", 9, 9))
+                .contains(new Invariant("failover: after a kill: Session Present", 30, 30))
+                .contains(new Invariant("failover: after a kill: copies delivered", 50, 50));
+        assertThat(result.figures())
+                .filteredOn(figure -> figure.of().equals("distant: with delay, p50"))
+                .singleElement()
+                .as("each message crosses the delaying network four times")
+                .satisfies(figure -> assertThat(figure.median()).isGreaterThanOrEqualTo(40));
     }
 
     @Test

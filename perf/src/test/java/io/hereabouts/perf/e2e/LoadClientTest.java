@@ -14,6 +14,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,7 @@ class LoadClientTest implements LoadClient.Listener {
 
     @AfterEach
     void close() throws IOException {
-        client.disconnect();
+        client.disconnect(0);
         broker.close();
     }
 
@@ -66,6 +67,16 @@ class LoadClientTest implements LoadClient.Listener {
         assertThat(events).containsExactly("true", "false");
         assertThat(HEX.formatHex(broker.getInputStream().readNBytes(16)))
                 .isEqualTo("32 0e 00 01 74 00 01 07 26 00 01 6b 00 01 76 09");
+    }
+
+    @Test
+    void shouldMatchPipelinedSubacksByPacketId() throws IOException {
+        CompletableFuture<Integer> first = client.subscribeAsync("a", 1);
+        CompletableFuture<Integer> second = client.subscribeAsync("b", 1);
+        send("90 04 00 02 00 97 90 04 00 01 00 01");
+
+        assertThat(first).isCompletedWithValue(1);
+        assertThat(second).isCompletedWithValue(0x97);
     }
 
     @Test

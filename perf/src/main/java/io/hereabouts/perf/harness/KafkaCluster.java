@@ -1,7 +1,5 @@
-package io.hereabouts.perf.chaos;
+package io.hereabouts.perf.harness;
 
-import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.testkit.kafka.KafkaSecurity;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
@@ -25,13 +23,13 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The Kafka of a {@link ChaosStack}: nodes that are broker and controller, each a process, with ids from 0. Several are
- * set up as for production: everything is on all of them, {@code min.insync.replicas} is 2, and every connection has
- * SASL and TLS. Kafka's timeouts have their defaults. For one thread.
+ * Kafka nodes that are broker and controller, each a process, with ids from 0. In a cluster of several nodes, every
+ * partition is on all of them, and {@code min.insync.replicas} is 2. Kafka's timeouts have their defaults. For one thread.
  */
-final class KafkaCluster implements AutoCloseable {
+public final class KafkaCluster implements AutoCloseable {
 
     private static final String LOOPBACK = "127.0.0.1";
 
@@ -42,21 +40,40 @@ final class KafkaCluster implements AutoCloseable {
     private boolean oneIsDown;
 
     /**
-     * Starts the brokers and does not wait for them.
+     * Starts the brokers and does not wait for them. Several brokers use SASL and TLS on every connection.
      *
      * @param directory gets a directory for each broker, by its {@link #name}
      * @param more settings of the brokers
      */
-    KafkaCluster(Path directory, int size, Map<String, String> more) throws IOException, GeneralSecurityException {
+    public static KafkaCluster start(Path directory, int size, Map<String, String> more)
+            throws IOException, GeneralSecurityException {
+        return new KafkaCluster(directory, size, more, size > 1 ? KafkaSecurity.make(directory) : null, null);
+    }
+
+    /** Starts brokers without security, and does not wait. Clients use the network, and replication bypasses it. */
+    public static KafkaCluster behind(DelayingNetwork network, Path directory, int size) throws IOException {
+        return new KafkaCluster(directory, size, Map.of(), null, network);
+    }
+
+    private KafkaCluster(
+            Path directory,
+            int size,
+            Map<String, String> more,
+            @Nullable KafkaSecurity security,
+            @Nullable DelayingNetwork network)
+            throws IOException {
+        // Each node has a port for the listeners BROKER, CONTROLLER and DISTANT.
         List<Integer> ports = IntStream.generate(Ports::free)
                 .distinct()
-                .limit(2L * size)
+                .limit(3L * size)
                 .boxed()
                 .toList();
         List<String> addresses =
                 ports.stream().map(port -> LOOPBACK + ":" + port).toList();
         String servers = String.join(",", addresses.subList(0, size));
-        stackSettings.put("kafka.bootstrap-servers", servers);
+        stackSettings.put(
+                "kafka.bootstrap-servers",
+                network == null ? servers : String.join(",", addresses.subList(2 * size, 3 * size)));
         stackSettings.put("topics.replication", String.valueOf(size));
         Map<String, Object> client = new HashMap<>(Map.of(
                 AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -70,11 +87,12 @@ final class KafkaCluster implements AutoCloseable {
                 IntStream.range(0, size)
                         .mapToObj(id -> id + "@" + addresses.get(size + id))
                         .collect(Collectors.joining(",")));
-        if (size > 1) {
-            KafkaSecurity security = KafkaSecurity.make(directory);
+        if (security != null) {
             stackSettings.put("kafka.settings-file", security.clientFile().toString());
             client.putAll(security.brokerSettings());
             settings.putAll(security.brokerSettings());
+        }
+        if (size > 1) {
             settings.put("min.insync.replicas", "2");
             settings.put("transaction.state.log.min.isr", "2");
             settings.put("transaction.state.log.replication.factor", String.valueOf(size));
@@ -84,31 +102,40 @@ final class KafkaCluster implements AutoCloseable {
         for (int id = 0; id < size; id++) {
             settings.put("node.id", String.valueOf(id));
             settings.put("listeners", "BROKER://" + addresses.get(id) + ",CONTROLLER://" + addresses.get(size + id));
+            if (network != null) {
+                int port = ports.get(2 * size + id);
+                settings.merge("listeners", ",DISTANT://" + LOOPBACK + ":" + port, String::concat);
+                settings.put(
+                        "advertised.listeners",
+                        "BROKER://" + addresses.get(id) + ",DISTANT://" + LOOPBACK + ":" + network.proxy(port));
+                settings.put(
+                        "listener.security.protocol.map", "BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT,DISTANT:PLAINTEXT");
+            }
             brokers.add(Processes.startKafka(directory.resolve(name(id)), ports.get(id), settings));
         }
     }
 
-    static String name(int id) {
+    public static String name(int id) {
         return "kafka-" + id;
     }
 
     /** With these a process of Hereabouts uses it. */
-    Map<String, String> stackSettings() {
+    public Map<String, String> stackSettings() {
         return Map.copyOf(stackSettings);
     }
 
     /** The process that was started last for each id. */
-    List<ChildProcess> brokers() {
+    public List<ChildProcess> brokers() {
         return List.copyOf(brokers);
     }
 
     /** A client that is closed with this. */
-    Admin admin() {
+    public Admin admin() {
         return admin;
     }
 
     /** Starts the brokers again that have ended; returns when all are ready. */
-    void startAll() throws MeasurementException, InterruptedException {
+    public void startAll() throws MeasurementException, InterruptedException {
         brokers.replaceAll(broker -> broker.isAlive() ? broker : broker.restart());
         for (ChildProcess broker : brokers) {
             Processes.awaitReady(broker);
@@ -117,7 +144,7 @@ final class KafkaCluster implements AutoCloseable {
     }
 
     /** A broker was killed. */
-    record Kill(int id, boolean wasActiveController) {
+    public record Kill(int id, boolean wasActiveController) {
         @Override
         public String toString() {
             return name(id) + (wasActiveController ? ", the active controller" : "");
@@ -125,7 +152,7 @@ final class KafkaCluster implements AutoCloseable {
     }
 
     /** Kills each broker in turn. Each turn begins with the active controller. */
-    void killNext() throws MeasurementException, InterruptedException {
+    public void killNext() throws MeasurementException, InterruptedException {
         try {
             // a broker that was killed before would otherwise lead nothing for five minutes
             admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
@@ -142,12 +169,12 @@ final class KafkaCluster implements AutoCloseable {
     }
 
     /** What {@link #killNext} did the last time. */
-    Kill lastKill() {
+    public Kill lastKill() {
         return kills.get(kills.size() - 1);
     }
 
     /** Empty if all brokers run and are in sync. After {@link #killNext}: if all others are, and that one is not. */
-    Optional<String> problem() throws InterruptedException {
+    public Optional<String> problem() throws InterruptedException {
         Set<Integer> expected = IntStream.range(0, brokers.size())
                 .filter(id -> !(oneIsDown && id == lastKill().id()))
                 .boxed()

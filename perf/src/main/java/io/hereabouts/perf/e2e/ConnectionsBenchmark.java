@@ -1,0 +1,167 @@
+package io.hereabouts.perf.e2e;
+
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Range;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Measures an installation with many slow devices. Most cases share one stack, so that it starts and warms up once. */
+@Command(
+        name = "connections",
+        description = {
+            "Measures many devices: failover, overload, events, subscribing, CPU time and stored sessions.",
+            "The baselines are Mosquitto, an earlier build, and the same stack under easier conditions."
+        })
+final class ConnectionsBenchmark extends Benchmark {
+
+    /** The cases, in the order in which they run. */
+    enum Case {
+        CPU,
+        GEOFENCES,
+        PUBLISHERS,
+        OVERLOAD,
+        EVENTS,
+        SUBSCRIBE,
+        FAILOVER,
+        DISTANT,
+        SESSIONS;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private interface Steps {
+        void run() throws IOException, InvalidSettingsException, MeasurementException, InterruptedException;
+    }
+
+    @Parameters(
+            paramLabel = "CASE",
+            showDefaultValue = Visibility.NEVER,
+            description = "${COMPLETION-CANDIDATES}; default: all")
+    private List<Case> cases = List.of(Case.values());
+
+    @Mixin
+    private StackOptions stack;
+
+    @Mixin
+    private LoadOptions load = new LoadOptions(1_000, 30, 4_000, 100).withSeconds(4);
+
+    @Option(names = "--devices", description = "devices of one edge, in subscribe, failover and sessions")
+    @Range(max = 1_000_000)
+    private int devices = 15_000;
+
+    @Option(names = "--publishers", description = "connections in publishers, overload and distant")
+    @Range(max = 100_000)
+    private int publishers = 592;
+
+    @Option(names = "--subscribers", description = "sessions with a geofence each, in events")
+    @Range(max = 100_000)
+    private int subscribers = 2_000;
+
+    @Option(names = "--geofences", description = "subscriptions of one connection, in geofences")
+    @Range(max = 12_000)
+    private int geofences = 10_000;
+
+    @Option(
+            names = "--overload-seconds",
+            description = "duration of the overload; from " + OverloadCase.SUSTAINED_SECONDS
+                    + ", heap and latency must level off and the rate must recover")
+    @Range(max = 3_600)
+    private int overloadSeconds = 30;
+
+    @Option(names = "--overload-qos", description = "QoS of the publishers in overload")
+    @Range(min = 0, max = 1)
+    private int overloadQos;
+
+    @Option(names = "--sessions", split = ",", paramLabel = "N", description = "numbers of offline sessions")
+    @Range(max = 100_000_000)
+    private List<Integer> sessions = List.of(10_000, 100_000);
+
+    @Option(
+            names = "--earlier-build",
+            paramLabel = "DIR",
+            description = "the lib directory of a build that is the baseline of cpu and geofences")
+    private @Nullable Path earlierBuild;
+
+    private int completed;
+
+    @Override
+    protected Map<String, String> parameters() {
+        if (stack.kafka() != null) {
+            throw new IllegalArgumentException("connections starts its own stacks, expected no --kafka");
+        }
+        if (earlierBuild != null) {
+            StackOptions.requireBuild(earlierBuild);
+        }
+        return Map.of("cases", commaSeparated(cases));
+    }
+
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        Figures figures = new Figures(result, progress);
+        RateCases rates = new RateCases(load, publishers, figures);
+        if (!Set.of(Case.DISTANT, Case.SESSIONS).containsAll(cases)) {
+            measureSharedStack(rates, figures);
+        }
+        run(Case.DISTANT, result, () -> rates.distantKafka(stack.settings()));
+        run(Case.SESSIONS, result, () -> {
+            // On the shared stack, a starting edge would also read the session records of the other cases.
+            try (StackFixture fixture = StackFixture.open(stack, progress)) {
+                new SessionsCase(fixture, devices, figures).run(new TreeSet<>(sessions));
+            }
+        });
+        result.invariant("cases completed", Set.copyOf(cases).size(), completed);
+    }
+
+    private void measureSharedStack(RateCases rates, Figures figures)
+            throws MeasurementException, InterruptedException {
+        Result.Builder result = figures.result();
+        boolean comparesBuilds = earlierBuild != null && (cases.contains(Case.CPU) || cases.contains(Case.GEOFENCES));
+        try (StackFixture fixture = StackFixture.open(stack, progress)) {
+            CrowdCases crowds = new CrowdCases(fixture, load, figures);
+            try (StackFixture earlier = comparesBuilds ? StackFixture.open(stack, earlierBuild, progress) : null) {
+                run(Case.CPU, result, () -> rates.cpu(fixture, earlier));
+                run(Case.GEOFENCES, result, () -> crowds.geofences(geofences, earlier));
+            }
+            run(Case.PUBLISHERS, result, () -> rates.publishers(fixture));
+            run(Case.OVERLOAD, result, () -> new OverloadCase(fixture, load, figures)
+                    .run(publishers, overloadQos, Duration.ofSeconds(overloadSeconds)));
+            run(Case.EVENTS, result, () -> crowds.events(subscribers));
+            run(Case.SUBSCRIBE, result, () -> crowds.subscribe(devices));
+            run(Case.FAILOVER, result, () -> crowds.failover(devices));
+        }
+    }
+
+    /** Runs a case if it was selected. A failure violates an invariant, and the other cases still run. */
+    private void run(Case selected, Result.Builder result, Steps steps) throws InterruptedException {
+        if (!cases.contains(selected)) {
+            return;
+        }
+        progress.line(selected.toString());
+        try {
+            steps.run();
+            completed++;
+        } catch (IOException | InvalidSettingsException | MeasurementException e) {
+            String line = selected + " FAILED: " + e.getMessage();
+            progress.line(line);
+            result.note(line);
+        }
+    }
+}

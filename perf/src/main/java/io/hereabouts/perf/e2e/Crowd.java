@@ -1,0 +1,157 @@
+package io.hereabouts.perf.e2e;
+
+import io.hereabouts.replay.mqtt.MqttAddress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Many devices with a connection and a persistent session each. The devices send their CONNECT and SUBSCRIBE packets
+ * concurrently, and retry those that are refused. Closing the crowd ends its sessions. For one thread.
+ */
+final class Crowd implements AutoCloseable {
+    /** The usual number of unanswered requests. */
+    static final int WINDOW = 500;
+
+    private static final int EXPIRY_SECONDS = 3_600;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Executor BACKOFF =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+
+    /**
+     * The timing of a series of requests.
+     *
+     * @param perSecond accepted requests, from the first request to the last answer
+     * @param firstAnswerSeconds the time until the first request was accepted
+     * @param micros the latencies of the accepted requests
+     * @param retries the number of refusals
+     */
+    record Timing(double perSecond, double firstAnswerSeconds, Histogram micros, int retries) {}
+
+    private interface Request {
+        /** Completes with the reason code of the answer. */
+        CompletableFuture<Integer> send(int number) throws IOException;
+    }
+
+    private record Answer(int number, int reasonCode, long nanos) {}
+
+    private final LoadClients clients;
+    private final LoadClient.Listener listener;
+    private final LoadClient[] devices;
+
+    /** @param listener gets the messages of all devices */
+    Crowd(MqttAddress broker, int size, LoadClient.Listener listener) throws IOException {
+        this.clients = LoadClients.of(broker);
+        this.listener = listener;
+        this.devices = new LoadClient[size];
+    }
+
+    /** Creates a crowd that ignores messages. */
+    Crowd(MqttAddress broker, int size) throws IOException {
+        this(broker, size, new LoadClient.Listener() {
+            @Override
+            public void received(ByteBuffer topic, ByteBuffer payload, long nanos) {}
+
+            @Override
+            public void answered(boolean accepted) {}
+        });
+    }
+
+    /** The CONNECT of a device that has a will, and resumes its session if there is one. */
+    static PacketWriter.Connect device(String clientId, String... userProperties) {
+        return new PacketWriter.Connect(clientId, false, EXPIRY_SECONDS, List.of(userProperties), "gone");
+    }
+
+    /** Connects all devices, with at most {@code window} unanswered CONNECT packets. Call it once. */
+    Timing connect(int window, IntFunction<PacketWriter.Connect> connects) throws IOException, InterruptedException {
+        return run(devices.length, window, number -> {
+            devices[number] = clients.open(listener);
+            return devices[number].connectAsync(connects.apply(number));
+        });
+    }
+
+    /** Subscribes each device at QoS 1 to the topic filter for its number. */
+    Timing subscribe(IntFunction<String> topicFilters, String... userProperties)
+            throws IOException, InterruptedException {
+        return run(
+                devices.length,
+                WINDOW,
+                number -> devices[number].subscribeAsync(topicFilters.apply(number), 1, userProperties));
+    }
+
+    /** Makes the first device subscribe {@code count} times, with at most {@code window} unanswered SUBSCRIBE packets. */
+    Timing subscribeFirst(int count, int window, String topicFilter, IntFunction<String[]> userProperties)
+            throws IOException, InterruptedException {
+        return run(count, window, number -> devices[0].subscribeAsync(topicFilter, 1, userProperties.apply(number)));
+    }
+
+    long sessionsPresent() {
+        return Arrays.stream(devices).filter(LoadClient::isSessionPresent).count();
+    }
+
+    private Timing run(int count, int window, Request request) throws IOException, InterruptedException {
+        BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+        Histogram micros = new Histogram(3);
+        long begin = System.nanoTime();
+        long first = begin;
+        long last = begin;
+        int retries = 0;
+        for (int sent = 0, accepted = 0; accepted < count; ) {
+            while (sent < count && sent - accepted < window) {
+                send(request, sent++, answers);
+            }
+            Answer answer = answers.poll(1, TimeUnit.SECONDS);
+            clients.check();
+            if (System.nanoTime() - last > TIMEOUT.toNanos()) {
+                throw new IOException("timed out with %d of %d requests accepted, after %d refusals"
+                        .formatted(accepted, count, retries));
+            }
+            if (answer == null) {
+                continue;
+            }
+            if (answer.reasonCode() >= LoadClient.FIRST_FAILURE_CODE) {
+                retries++;
+                send(request, answer.number(), answers);
+            } else {
+                last = System.nanoTime();
+                if (accepted++ == 0) {
+                    first = last;
+                }
+                micros.recordValue(answer.nanos() / 1_000);
+            }
+        }
+        return new Timing(count * 1e9 / (last - begin), (first - begin) / 1e9, micros, retries);
+    }
+
+    private static void send(Request request, int number, Queue<Answer> answers) throws IOException {
+        long begin = System.nanoTime();
+        var unused = request.send(number).thenAccept(code -> {
+            Answer answer = new Answer(number, code, System.nanoTime() - begin);
+            if (code < LoadClient.FIRST_FAILURE_CODE) {
+                answers.add(answer);
+            } else {
+                BACKOFF.execute(() -> answers.add(answer));
+            }
+        });
+    }
+
+    /** Disconnects the devices. Their sessions remain, even after {@link #close}. */
+    void goOffline() {
+        clients.disconnect(EXPIRY_SECONDS);
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+    }
+}

@@ -1,0 +1,51 @@
+package io.hereabouts.perf.e2e;
+
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Report;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Target;
+import java.util.List;
+
+/** Adds figures to a result and prints each at once, so that an aborted run still shows them. For one thread. */
+record Figures(Result.Builder result, Progress progress) {
+
+    Measurement add(String name, String unit, double value) {
+        return add(name, unit, List.of(value));
+    }
+
+    Measurement add(String name, String unit, List<Double> rounds) {
+        Measurement figure = new Measurement(name, unit, rounds);
+        add(figure, "");
+        return figure;
+    }
+
+    private void add(Measurement figure, String remark) {
+        result.figure(figure);
+        progress.line("  " + figure.of() + ": " + Report.number(figure.median()) + " " + figure.unit() + remark);
+    }
+
+    /** Adds the rate of a crowd's requests, and the number of refusals if there were any. */
+    Measurement add(String name, Crowd.Timing timing) {
+        if (timing.retries() > 0) {
+            add(name + ", refused and retried", "", timing.retries());
+        }
+        return add(name, "/s", timing.perSecond());
+    }
+
+    /** Adds candidate ÷ baseline with a lower limit. Targets are upper limits, so the target is the inverse ratio. */
+    void atLeast(double limit, String name, Measurement candidate, Measurement baseline) {
+        add(Measurement.ratio(name, candidate, baseline), " (at least " + limit + ")");
+        List<Double> inverse = Measurement.ratio(name, candidate, baseline).rounds().stream()
+                .map(ratio -> 1 / ratio)
+                .toList();
+        result.target(Target.atMost(1 / limit, new Measurement(name + ", inverse", "×", inverse)));
+    }
+
+    /** Adds candidate ÷ baseline with an upper limit. */
+    void atMost(double limit, String name, Measurement candidate, Measurement baseline) {
+        Measurement ratio = Measurement.ratio(name, candidate, baseline);
+        add(ratio, " (at most " + limit + ")");
+        result.target(Target.atMost(limit, ratio));
+    }
+}

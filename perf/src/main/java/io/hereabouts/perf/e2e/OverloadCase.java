@@ -1,0 +1,144 @@
+package io.hereabouts.perf.e2e;
+
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.ProcessUsage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The case of {@link ConnectionsBenchmark} in which publishers offer twice the capacity of the stack. Meanwhile a few
+ * other clients, the bystanders, publish at QoS 1 and a low rate. An instance runs once, on one thread.
+ */
+final class OverloadCase {
+    /** Buffers are still filling during a shorter overload, so growth proves nothing there. */
+    static final int SUSTAINED_SECONDS = 300;
+
+    private static final int BYSTANDERS = 10;
+    private static final int BYSTANDER_RATE = 50;
+    private static final double MIN_RECOVERY = 0.8;
+
+    private final StackFixture stack;
+    private final LoadOptions options;
+    private final Figures figures;
+    private final List<Double> rates = new ArrayList<>();
+    private final List<Double> heaps = new ArrayList<>();
+    private final List<Round> bystanderRounds = new ArrayList<>();
+
+    OverloadCase(StackFixture stack, LoadOptions options, Figures figures) {
+        this.stack = stack;
+        this.options = options;
+        this.figures = figures;
+    }
+
+    void run(int publishers, int qos, Duration duration) throws MeasurementException, InterruptedException {
+        try (Load load = Load.open(
+                        stack.edge(),
+                        Load.Plan.toOne(publishers, publishers, qos, options.payload, /* subscribes= */ true));
+                Load bystanders = Load.open(
+                        stack.edge(),
+                        Load.Plan.toOne(BYSTANDERS, BYSTANDERS, 1, options.payload, /* subscribes= */ true))) {
+            load.saturate(options.window, Duration.ofSeconds(options.warmUp / 2));
+            Measurement capacity = capacity("overload: capacity before", load);
+            Round overload = overload(load, 2 * capacity.median(), bystanders, duration);
+            Measurement rate = figures.add(
+                    "overload: at twice the capacity",
+                    "deliveries/s",
+                    rates.stream().mapToDouble(Double::doubleValue).average().orElseThrow());
+            figures.atLeast(0.7, "overload: at twice the capacity ÷ at capacity", rate, capacity);
+            figures.add("overload: sent and not delivered", "messages", (double) overload.inFlight());
+            figures.add("overload: p99 of the publishers", "ms", overload.millis(99));
+            Measurement latency = figures.add(
+                    "overload: p99 of the bystanders",
+                    "ms",
+                    bystanderRounds.stream().map(round -> round.millis(99)).toList());
+            Measurement heap = figures.add("overload: heap", "MiB", heaps);
+            Measurement recovered = capacity("overload: capacity afterwards", load);
+
+            bystanders.invariants("overload: bystanders", bystanderRounds, figures.result());
+            if (qos > 0) {
+                load.invariants("overload: publishers", List.of(overload), figures.result());
+            }
+            if (duration.toSeconds() >= SUSTAINED_SECONDS) {
+                require("the heap stays bounded", levelsOff(heap.rounds(), 32));
+                require("the latency stays bounded", levelsOff(latency.rounds(), 1_000));
+                require("the rate recovers", recovered.median() >= MIN_RECOVERY * capacity.median());
+            }
+        }
+    }
+
+    private Measurement capacity(String name, Load load) throws MeasurementException, InterruptedException {
+        return figures.add(
+                name,
+                "deliveries/s",
+                load.saturate(options.window, options.roundLength().multipliedBy(options.rounds))
+                        .rate());
+    }
+
+    /** Offers the rate on another thread, and takes samples until the duration is over. */
+    private Round overload(Load load, double perSecond, Load bystanders, Duration duration)
+            throws MeasurementException, InterruptedException {
+        long end = System.nanoTime() + duration.toNanos();
+        FutureTask<Round> offer = new FutureTask<>(() -> load.offer(perSecond, duration));
+        new Thread(offer, "perf-overload").start();
+        try {
+            Duration interval = duration.dividedBy(duration.toSeconds() >= SUSTAINED_SECONDS ? 15 : 4);
+            do {
+                sample(load, bystanders, interval);
+            } while (end - System.nanoTime() > interval.toNanos() && !offer.isDone());
+            return offer.get();
+        } catch (ExecutionException e) {
+            throw new MeasurementException("the overload failed", Objects.requireNonNullElse(e.getCause(), e));
+        } finally {
+            offer.cancel(true);
+        }
+    }
+
+    private void sample(Load load, Load bystanders, Duration interval)
+            throws MeasurementException, InterruptedException {
+        long before = load.received();
+        // The bystanders' round lasts until its last message has arrived, which can be after the overload.
+        CompletableFuture<Long> after = CompletableFuture.supplyAsync(
+                load::received, CompletableFuture.delayedExecutor(interval.toNanos(), TimeUnit.NANOSECONDS));
+        Round round = bystanders.atRate(BYSTANDER_RATE, interval);
+        Quiescence.await(round::delivered, round.expected(), Duration.ofMinutes(1));
+        double rate = (after.join() - before) * 1e9 / interval.toNanos();
+        double heap = ProcessUsage.of(stack.process()).heapMebibytes();
+        bystanderRounds.add(round);
+        rates.add(rate);
+        heaps.add(heap);
+        figures.progress()
+                .line(String.format(
+                        Locale.ROOT,
+                        "    %.0f deliveries/s, p99 of the bystanders %.0f ms, heap %.0f MiB",
+                        rate,
+                        round.millis(99),
+                        heap));
+    }
+
+    private void require(String name, boolean holds) {
+        figures.result().invariant("overload: " + name, 1, holds ? 1 : 0);
+    }
+
+    /**
+     * Whether the median of the last third of the samples exceeds that of the middle third by at most a quarter, or by
+     * at most the slack. Fewer than three samples never level off.
+     */
+    static boolean levelsOff(List<Double> samples, double slack) {
+        int size = samples.size();
+        int third = size / 3;
+        if (third == 0) {
+            return false;
+        }
+        double middle = new Measurement("", "", samples.subList(third, size - third)).median();
+        double last = new Measurement("", "", samples.subList(size - third, size)).median();
+        return last - middle <= Math.max(middle / 4, slack);
+    }
+}

@@ -1,0 +1,22 @@
+package io.hereabouts.perf.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OverloadCaseTest {
+    @Test
+    void shouldAcceptBuffersThatFillOnceAndASingleSpike() {
+        assertThat(OverloadCase.levelsOff(List.of(1d, 40d, 90d, 100d, 95d, 105d, 110d, 400d, 99d), 0))
+                .isTrue();
+    }
+
+    @Test
+    void shouldRejectSteadyGrowthBeyondTheSlack() {
+        List<Double> growing = List.of(10d, 20d, 30d, 40d, 50d, 60d);
+
+        assertThat(OverloadCase.levelsOff(growing, 19)).isFalse();
+        assertThat(OverloadCase.levelsOff(growing, 20)).isTrue();
+    }
+}
