@@ -5,6 +5,7 @@ import io.hereabouts.model.index.Matches;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.Receipt;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.DeliveryBytes;
@@ -54,6 +55,24 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
 
     @Override
     public void process(Record<byte[], byte[]> publication) {
+        route(publication);
+        Receipt.of(publication.headers()).ifPresent(receipt -> sendReceipt(receipt, publication.timestamp()));
+    }
+
+    private void sendReceipt(Receipt receipt, long timestamp) {
+        EdgeTopic topic = edges.of(receipt.edge());
+        if (topic.exists() || edges.checkExists(topic)) {
+            context.forward(
+                    new Record<>(
+                            Keys.probe(),
+                            new AddressedValue(topic.name(), null),
+                            timestamp,
+                            new RecordHeaders(List.of(receipt.toHeader()))),
+                    RouterTopology.DELIVERIES);
+        }
+    }
+
+    private void route(Record<byte[], byte[]> publication) {
         byte[] entity = publication.key();
         if (Keys.isProbe(entity)) {
             return;

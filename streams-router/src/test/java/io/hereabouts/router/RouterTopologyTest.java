@@ -8,6 +8,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.Receipt;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
@@ -329,6 +330,28 @@ class RouterTopologyTest {
                 .isEqualTo(1);
         router.publish("car-1", "a", "goes on");
         assertThat(router.readEdge("e1").received()).containsOnlyKeys("goes on");
+    }
+
+    @Test
+    void shouldReturnAValidReceiptAlthoughNothingMatches() {
+        router.start();
+        var receipt = new Receipt(EdgeId.of("e1"), "run", 0, 70_000);
+        byte[] car = "car-1".getBytes(StandardCharsets.UTF_8);
+        byte[] publication = TestPublisher.publication("a", "x");
+
+        for (String malformed : List.of("e1", "e1 run 0 x", "e/1 run 0 1")) {
+            router.publication(
+                    car,
+                    publication,
+                    new RecordHeaders().add("receipt", malformed.getBytes(StandardCharsets.UTF_8)),
+                    0);
+        }
+        router.publication(car, publication, new RecordHeaders().add(receipt.toHeader()), 0);
+
+        assertThat(router.sent("e1")).singleElement().satisfies(sent -> {
+            assertThat(sent.value()).isNull();
+            assertThat(Receipt.of(sent.headers())).contains(receipt);
+        });
     }
 
     @Test
