@@ -11,6 +11,7 @@ import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
@@ -104,8 +105,12 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 edgeMetrics,
                 subscriptions,
                 (neighborhood, entity) -> members.contains(neighborhood, entity.value()));
-        var sink = new JournalSink(thread, journal, space);
-        var publishing = new Publishing(lifecycle, edgeConfig, edgeMetrics, () -> false, sink, sink, entity -> true);
+        var backpressure = Backpressure.start(
+                lifecycle, edgeConfig.edge(), edgeMetrics, JournalSink.BUFFER_BYTES, () -> space.full()
+                        .isPresent());
+        var sink = new JournalSink(thread, journal, space, log, backpressure);
+        var publishing = new Publishing(
+                lifecycle, edgeConfig, edgeMetrics, () -> false, backpressure, sink, sink, entity -> true);
         space.dispatched(position.offset());
         space.check();
         this.lastStatus = status(Optional.empty());
@@ -159,7 +164,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private void start(JournalLog log, DeliveryDispatcher dispatcher, RetainedMessages retained) {
         boolean replicates = group.filter(member -> member.replicates).isPresent();
         thread.inEachCommit(uplink::advance);
-        log.feed(dispatcher, retained, space);
+        log.feed(dispatcher, retained, space, lifecycle.eventLoops());
         thread.every(EdgeLoop.TICK, () -> {
             space.check();
             gateways.tick(replicates);

@@ -10,6 +10,7 @@ import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EventLoopBarrier;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
@@ -111,7 +112,8 @@ final class JournalLog implements DeliveryLog {
     }
 
     /** Delivers all that is, or comes to be, in the journal from the dispatcher's position on. */
-    void feed(DeliveryDispatcher dispatcher, RetainedMessages retained, JournalSpace space) {
+    void feed(
+            DeliveryDispatcher dispatcher, RetainedMessages retained, JournalSpace space, EventLoopBarrier eventLoops) {
         fed = dispatcher.position().offset();
         thread.inEachCommit(() -> {
             if (feeding || fed >= store.end()) {
@@ -124,12 +126,17 @@ final class JournalLog implements DeliveryLog {
                     rows.parsed.forEach(each -> dispatch(each, dispatcher, retained));
                 } finally {
                     dispatcher.dispatchedUpTo(rows.next);
-                    thread.execute(() -> {
-                        fed = rows.next;
-                        feeding = false;
-                        space.dispatched(fed);
-                        completeWaiters();
-                    });
+                    long bytes = rows.parsed.stream()
+                            .mapToLong(each -> each.relayed.getPublication().remaining())
+                            .sum();
+                    var unused = eventLoops
+                            .afterBatch(bytes)
+                            .thenRun(() -> thread.execute(() -> {
+                                fed = rows.next;
+                                feeding = false;
+                                space.dispatched(fed);
+                                completeWaiters();
+                            }));
                 }
             }));
         });

@@ -1,5 +1,6 @@
 package io.hereabouts.field;
 
+import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.schemas.avro.Publication;
@@ -12,43 +13,47 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the publications of the edge's clients to the journal. Thread-safe; never blocks. */
 final class JournalSink implements Publishing.Sink, Publishing.RetainedSink {
-    /** Of the publications that wait for the journal's thread; half as much at QoS 0. */
-    private static final long MAX_WAITING_BYTES = 32L << 20;
-
-    private static final int OVERHEAD_BYTES = 500;
+    /** The size of the write buffer, in which publications wait until they are synced. */
+    static final long BUFFER_BYTES = 32L << 20;
 
     private final JournalThread thread;
     private final FieldJournal journal;
     private final JournalSpace space;
-    private final SharedBudget waitingQos0 = new SharedBudget(MAX_WAITING_BYTES / 2);
-    private final SharedBudget waitingOthers = new SharedBudget(MAX_WAITING_BYTES);
+    private final JournalLog log;
+    private final Backpressure backpressure;
 
-    JournalSink(JournalThread thread, FieldJournal journal, JournalSpace space) {
+    JournalSink(
+            JournalThread thread, FieldJournal journal, JournalSpace space, JournalLog log, Backpressure backpressure) {
         this.thread = thread;
         this.journal = journal;
         this.space = space;
+        this.log = log;
+        this.backpressure = backpressure;
+    }
+
+    @Override
+    public CompletableFuture<Void> write(int qos, String key, Publication publication) {
+        return write(null, qos, key, publication);
     }
 
     /** Completes when the publication is synced. One that was accepted is written although the journal is full. */
     @Override
     public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
-        long bytes = OVERHEAD_BYTES + (long) publication.getPayload().remaining();
-        SharedBudget waiting = qos == 0 ? waitingQos0 : waitingOthers;
-        if (!waiting.tryAdd(user, bytes)) {
-            return CompletableFuture.failedFuture(new IOException("the journal's disk does not keep up"));
-        }
+        int bytes = Framing.encode(publication).length;
         CompletableFuture<Void> synced = new CompletableFuture<>();
         thread.execute(() -> {
-            waiting.add(user, -bytes);
             if (journal.publish(key, publication)) {
                 if (publication.getRetain()) {
-                    journal.chargeRetained(
-                            user, new RetainedKey(publication.getTopic(), key), Framing.encode(publication).length);
+                    journal.chargeRetained(user, new RetainedKey(publication.getTopic(), key), bytes);
                 }
                 thread.afterSync(() -> synced.complete(null));
             } else {
                 synced.completeExceptionally(new IOException(space.full().orElse("the journal has failed")));
             }
+        });
+        backpressure.addToBuffer(bytes, synced);
+        backpressure.addToBacklog(0, bytes).ifPresent(receipt -> {
+            var unused = log.whenDispatched().thenRun(() -> backpressure.passed(receipt));
         });
         return synced;
     }

@@ -13,6 +13,7 @@ import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
@@ -71,10 +72,9 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
         var table =
                 new ClientAttributes(new ClientLocations(config.edgeSettings().locationMaxAge()));
-        var writer = new PublicationWriter(
-                producers,
-                config.topics().at(initial.published()),
-                config.tuning().qos0Bytes());
+        var backpressure = Backpressure.start(
+                lifecycle, config.edge(), metrics, producers.publications().bufferBytes(), producers.kafkaDown());
+        var writer = new PublicationWriter(producers, config.topics().at(initial.published()), backpressure);
         var store = new SubscriptionStore(lifecycle, config, loop, metrics, producers, initial, table);
         var subscriptions = store.subscriptions();
         var generations = member.followGenerations(initial, writer, subscriptions);
@@ -87,8 +87,16 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 lifecycle, config, loop, metrics, admin, writer, generations, subscriptions, outboxes);
         var security = new Security(lifecycle, config, loop, metrics, subscriptions, generations);
         var publishing = new Publishing(
-                lifecycle, config, metrics, producers.kafkaDown(), writer, retained.sink(), security::isKnown);
-        var consumer = new DeliveryConsumer(lifecycle, config, loop, metrics, sessionTopic.checkpoint());
+                lifecycle,
+                config,
+                metrics,
+                producers.kafkaDown(),
+                backpressure,
+                writer,
+                retained.sink(),
+                security::isKnown);
+        var consumer =
+                new DeliveryConsumer(lifecycle, config, loop, metrics, sessionTopic.checkpoint(), backpressure::passed);
         var dispatcher = new DeliveryDispatcher(
                 table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
         var broker = new Broker(

@@ -20,7 +20,9 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.micrometer.core.instrument.Gauge;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +88,39 @@ class DeliveryIT {
         assertThat(client.received().element().getMessageExpiryInterval().orElseThrow())
                 .isBetween(500L, 598L);
         assertThat(stack.count("hereabouts.edge.dropped", "reason", "expired")).isEqualTo(1);
+    }
+
+    @Test
+    void shouldPauseOnlyTheFloodWhileDeliveriesLagAndLoseNothing() throws IOException {
+        Edge edge = stack.edge("e");
+        MqttTestClient subscriber = stack.client(edge, "subscriber");
+        subscriber.subscribe("t", MqttQos.AT_MOST_ONCE);
+        MqttTestClient sensor = stack.client(edge, "sensor");
+        Gauge backlog = stack.registry.get("hereabouts.edge.backlog.bytes").gauge();
+        Gauge paused = stack.registry.get("hereabouts.edge.publishers.paused").gauge();
+        List<String> payloads =
+                IntStream.range(0, 2_000).mapToObj(String::valueOf).toList();
+        var released = new CompletableFuture<Void>();
+
+        try (RawMqtt flood = new RawMqtt(edge.port(), "127.0.0.1")) {
+            flood.connect(new byte[] {'f'}, "", "", new byte[0]);
+            assertThat(flood.reason()).isZero();
+            edge.lifecycle.loop().execute(released::join);
+            for (String payload : payloads) {
+                // A PUBLISH of QoS 0 to the topic name "t", without properties.
+                flood.send(0x30, ("\0\1t\0" + payload).getBytes(StandardCharsets.UTF_8));
+            }
+            await().until(() -> paused.value() == 1 && backlog.value() > 0);
+
+            sensor.publish("other", QOS_1, "acknowledged during the pause");
+            assertThat(stack.records(stack.topics.publications())).hasSizeLessThan(1_200);
+        } finally {
+            released.complete(null);
+        }
+
+        await().untilAsserted(() -> assertThat(subscriber.payloads()).isEqualTo(payloads));
+        assertThat(paused.value()).isZero();
+        await("all receipts").until(() -> backlog.value() == 0);
     }
 
     @Test

@@ -81,12 +81,11 @@ final class EdgeStack implements AutoCloseable {
         return edge;
     }
 
-    /** Limits of an edge that waits so long for Kafka, and keeps next to nothing of QoS 0 meanwhile. */
+    /** Limits of an edge that waits so long for Kafka. */
     static EdgeConfig.Builder waitingForKafka(EdgeConfig.Builder builder, Duration publishTimeout) {
         return builder.set("edge.publish-timeout", publishTimeout)
                 // so that nothing but a test's packets finds out that Kafka is down
-                .heartbeat(Duration.ofMinutes(5))
-                .qos0Bytes(200);
+                .heartbeat(Duration.ofMinutes(5));
     }
 
     MqttTestClient client(Edge edge, String id) {

@@ -66,7 +66,6 @@ class RefusalsIT {
                 .set("edge.queue-messages", 100)
                 .set("edge.queue-bytes", 1 << 20)
                 .set("edge.buffer-bytes", 1 << 20)
-                .qos0Bytes(1 << 20)
                 .set("edge.retained-bytes", 0));
     }
 

@@ -13,6 +13,7 @@ import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.Receipt;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.DeliveryBytes;
 import io.hereabouts.schemas.record.Framing;
@@ -243,6 +244,10 @@ final class ScriptedPipeline implements AutoCloseable {
             }
         }
         byEdge.forEach((edge, handles) -> deliver(edge, entity, record, owner, record.offset(), handles));
+        Receipt.of(record.headers()).ifPresent(receipt -> {
+            var unused = producer.send(new ProducerRecord<>(
+                    topics.deliveries(receipt.edge()), 0, Keys.probe(), (byte[]) null, List.of(receipt.toHeader())));
+        });
     }
 
     /** Sends a delivery as a router task with this owner number would. */

@@ -51,11 +51,10 @@ class SlowKafkaIT {
     private static final int QUOTA_EXCEEDED = 0x97;
     private static final int SOME = 50;
 
-    /** Too large for all of {@link #FLOOD} to be on their way within the 16 MiB that an edge has for QoS 0. */
+    /** Too large for all of {@link #FLOOD} to fit into the 8 MiB that may be in flight to Kafka. */
     private static final int LARGE = 1_000_000;
 
     private static final int FLOOD = 24;
-    private static final int WITHIN_BOUND = (16 << 20) / LARGE;
 
     @TempDir
     Path directory;
@@ -167,14 +166,15 @@ class SlowKafkaIT {
             var unused = subscriber.publish(flood, "flood", 0, LARGE);
         }
 
-        await().until(() -> dropped("kafka") >= FLOOD - WITHIN_BOUND);
-        assertThat(held).as("QoS 0 is bounded, not timed out").isNotDone();
+        await().until(() ->
+                metrics.get("hereabouts.edge.publishers.paused").gauge().value() == 1);
+        assertThat(held).as("the flood is paused before anything times out").isNotDone();
         Ack disconnected = held.join();
         assertThat(disconnected.code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(disconnected.reason()).contains("Kafka has not acknowledged");
         assertThat(publisher.isConnected()).isFalse();
         assertThat(System.nanoTime() - start).as("held").isGreaterThanOrEqualTo(PUBLISH_TIMEOUT.toNanos());
-        await().atMost(SOON).until(() -> dropped("kafka") == FLOOD);
+        await().atMost(SOON).until(() -> dropped("kafka") + dropped("refused") == FLOOD);
         assertRefused(subscriber, refused, "refused");
 
         fixture.proxy().restore();

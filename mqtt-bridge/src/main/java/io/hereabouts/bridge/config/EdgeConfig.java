@@ -53,10 +53,8 @@ public record EdgeConfig(
      * @param reconcile the interval at which interests that another process has withdrawn are requested again
      * @param adoptAfter how long another edge must be silent before this edge adopts its sessions
      * @param window the most unacknowledged messages that a client is sent, whatever its Receive Maximum is
-     * @param qos0Bytes how many bytes of QoS 0 publications may be in flight to Kafka
      */
-    public record Tuning(
-            Duration retry, Duration heartbeat, Duration reconcile, Duration adoptAfter, int window, long qos0Bytes) {}
+    public record Tuning(Duration retry, Duration heartbeat, Duration reconcile, Duration adoptAfter, int window) {}
 
     /** @throws IllegalArgumentException naming every setting that is wrong */
     public EdgeConfig {
@@ -108,12 +106,7 @@ public record EdgeConfig(
     /** Returns this configuration for an edge that never adopts the sessions of another. */
     public EdgeConfig withoutAdoption() {
         var never = new Tuning(
-                tuning.retry,
-                tuning.heartbeat,
-                tuning.reconcile,
-                ChronoUnit.MILLENNIA.getDuration(),
-                tuning.window,
-                tuning.qos0Bytes);
+                tuning.retry, tuning.heartbeat, tuning.reconcile, ChronoUnit.MILLENNIA.getDuration(), tuning.window);
         return new EdgeConfig(edge, kafka, topics, settings, listeners, descriptors, names, never);
     }
 
@@ -182,7 +175,6 @@ public record EdgeConfig(
         private Duration reconcile = Duration.ofSeconds(25);
         private Duration adoptAfter = ADOPT_AFTER;
         private int window = 1_000;
-        private long qos0Bytes = 16L << 20;
 
         private Builder(EdgeId edge, KafkaConnection kafka, TopicCatalogue topics) {
             this.edge = edge;
@@ -231,11 +223,6 @@ public record EdgeConfig(
             return this;
         }
 
-        public Builder qos0Bytes(long value) {
-            qos0Bytes = value;
-            return this;
-        }
-
         /** @throws IllegalArgumentException naming every setting that is wrong */
         public EdgeConfig build() {
             try {
@@ -254,7 +241,7 @@ public record EdgeConfig(
                     listeners,
                     Settings.descriptorLimits(settings),
                     new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")),
-                    new Tuning(retry, heartbeat, reconcile, adoptAfter, window, qos0Bytes));
+                    new Tuning(retry, heartbeat, reconcile, adoptAfter, window));
         }
     }
 }

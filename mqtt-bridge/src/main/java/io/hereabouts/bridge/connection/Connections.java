@@ -259,6 +259,7 @@ public final class Connections {
         }
         transport.accept(
                 sessionPresent,
+                publishing.backpressure().open(client.chargedUser()),
                 publishes,
                 new InboundSubscriptions(
                         client,

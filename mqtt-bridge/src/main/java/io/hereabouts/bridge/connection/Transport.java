@@ -2,6 +2,7 @@ package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -45,8 +46,12 @@ public interface Transport {
     /** Allows packets that exceed {@code mqtt.max-packet} by this many bytes. Call it just before {@link #accept}. */
     void raisePacketLimit(int bytes);
 
-    /** Sends a successful CONNACK, and passes the client's further packets to the intakes. */
-    void accept(boolean sessionPresent, PublishIntake publishes, SubscribeIntake subscriptions);
+    /** Sends a successful CONNACK, and passes the client's further packets to the intakes, as backpressure allows. */
+    void accept(
+            boolean sessionPresent,
+            Backpressure.Publisher publisher,
+            PublishIntake publishes,
+            SubscribeIntake subscriptions);
 
     /** Sends a CONNACK with an error, and closes the connection. */
     void refuse(ReasonCode code, String reason);

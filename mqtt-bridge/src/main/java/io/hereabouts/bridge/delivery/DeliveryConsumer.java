@@ -9,6 +9,7 @@ import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.kafka.Receipt;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -38,9 +40,13 @@ public final class DeliveryConsumer {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final int BATCH_RECORDS = 500;
 
+    /** A batch ends at this size, so that it fits into the bytes that an outbox lets wait for its socket. */
+    private static final int BATCH_BYTES = 256 << 10;
+
     private final EdgeLifecycle lifecycle;
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
+    private final Consumer<Receipt> receipts;
     private final TopicReader reader;
     private final TopicPartition partition;
     private final DeliveryDispatcher.Start start;
@@ -51,13 +57,15 @@ public final class DeliveryConsumer {
      * Seeks to the checkpoint. Without a checkpoint it seeks to the end, because earlier records have no recipient.
      *
      * @param checkpoint the position that the edge's previous run has stored
+     * @param receipts called on the edge loop, when the deliveries before a receipt have been dispatched
      */
     public DeliveryConsumer(
             EdgeLifecycle lifecycle,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
-            Optional<LogPosition> checkpoint) {
+            Optional<LogPosition> checkpoint,
+            Consumer<Receipt> receipts) {
         EdgeId edge = config.edge();
         Map<String, Object> settings = TopicReader.longPolling(config.kafka().consumer(config.clientId("deliveries")));
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
@@ -65,8 +73,10 @@ public final class DeliveryConsumer {
         this.lifecycle = lifecycle;
         this.loop = loop;
         this.metrics = metrics;
+        this.receipts = receipts;
         this.partition = new TopicPartition(config.topics().deliveries(edge), 0);
-        this.reader = lifecycle.own(TopicReader.open(settings)).assign(List.of(partition));
+        // Receipts arrive in probes, which an ordinary reader skips.
+        this.reader = lifecycle.own(TopicReader.openUnfiltered(settings)).assign(List.of(partition));
         long end = Collections.max(reader.endOffsets().values());
         LogPosition position = checkpoint.orElseGet(() -> new LogPosition(edge, end, new Watermarks()));
         this.start = new DeliveryDispatcher.Start(position, position.offset() > end ? 0 : end);
@@ -95,20 +105,30 @@ public final class DeliveryConsumer {
             throws InterruptedException {
         try {
             List<Object> batch = new ArrayList<>();
-            reader.poll(POLL).forEach(record -> decode(record, batch));
+            int bytes = 0;
+            for (ConsumerRecord<byte[], byte[]> record : reader.poll(POLL)) {
+                if (bytes >= BATCH_BYTES) {
+                    List<Object> full = List.copyOf(batch);
+                    submit(record.offset(), bytes, capacity, () -> process(full, record.offset(), dispatcher, control));
+                    batch.clear();
+                    bytes = 0;
+                }
+                decode(record, batch);
+                bytes += record.serializedValueSize();
+            }
             long next = reader.consumer().position(partition);
             if (next != submitted) {
-                submit(next, capacity, () -> process(batch, next, dispatcher, control));
+                submit(next, bytes, capacity, () -> process(batch, next, dispatcher, control));
             }
         } catch (OffsetOutOfRangeException e) {
             LOG.warn("Deliveries were lost: {}", e.getMessage());
             reader.seekToBeginning(List.of(partition));
             long first = reader.consumer().position(partition);
-            submit(first, capacity, () -> dispatcher.gap(first));
+            submit(first, 0, capacity, () -> dispatcher.gap(first));
         }
     }
 
-    private void submit(long next, Supplier<CompletableFuture<Void>> capacity, Runnable task)
+    private void submit(long next, int bytes, Supplier<CompletableFuture<Void>> capacity, Runnable task)
             throws InterruptedException {
         try {
             lastBatch.get();
@@ -119,18 +139,21 @@ public final class DeliveryConsumer {
         submitted = next;
         lastBatch = loop.compose(() -> {
             task.run();
-            return capacity.get();
+            return CompletableFuture.allOf(
+                    capacity.get(), lifecycle.eventLoops().afterBatch(bytes));
         });
     }
 
     private void decode(ConsumerRecord<byte[], byte[]> record, List<Object> batch) {
         try {
-            if (record.value() != null) {
+            if (record.key() != null && record.value() != null) {
                 SpecificRecord value = Framing.decode(record.value());
                 batch.add(
                         value instanceof Delivery delivery
                                 ? Routed.of(partition, record, delivery)
                                 : ControlRecords.Decoded.of(value));
+            } else {
+                Receipt.of(record.headers()).ifPresent(batch::add);
             }
         } catch (UndecodableException e) {
             metrics.ignored("undecodable");
@@ -145,6 +168,8 @@ public final class DeliveryConsumer {
             try {
                 if (record instanceof Routed routed) {
                     dispatcher.dispatch(routed, now);
+                } else if (record instanceof Receipt receipt) {
+                    receipts.accept(receipt);
                 } else {
                     hadControlRecords = true;
                     control.apply((ControlRecords.Decoded) record);

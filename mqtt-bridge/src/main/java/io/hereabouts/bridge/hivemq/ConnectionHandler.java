@@ -16,6 +16,7 @@ import io.hereabouts.bridge.connection.SubscribeIntake;
 import io.hereabouts.bridge.connection.Transport;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.packet.ConnectPacket;
+import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -72,6 +73,7 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
     static void install(
             Channel channel, BiConsumer<ConnectPacket, Transport> edge, Duration publishTimeout, InstantSource clock) {
         var handler = new ConnectionHandler(channel, edge, publishTimeout, clock);
+        ReadThrottle.limitReadSize(channel);
         LineBreakDecoder.install(handler.decoder);
         channel.pipeline()
                 .addBefore(ChannelHandlerNames.MQTT_MESSAGE_DECODER, null, new BridgeBitDecoder())
@@ -159,7 +161,11 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
     }
 
     @Override
-    public void accept(boolean sessionPresent, PublishIntake publishes, SubscribeIntake subscriptions) {
+    public void accept(
+            boolean sessionPresent,
+            Backpressure.Publisher publisher,
+            PublishIntake publishes,
+            SubscribeIntake subscriptions) {
         execute(() -> {
             boolean isMqtt3 = hivemq().getProtocolVersion() != ProtocolVersion.MQTTv5;
             accepted = new Accepted(
@@ -168,8 +174,10 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
                             Objects.requireNonNull(listener)::acknowledged,
                             Objects.requireNonNull(hivemq().getClientReceiveMaximum()),
                             clock));
-            for (ChannelHandler handler :
-                    List.of(new SubscribeHandler(subscriptions), accepted.publishes(), accepted.deliveries())) {
+            for (ChannelHandler handler : List.of(
+                    new SubscribeHandler(subscriptions, new ReadThrottle(channel, publisher)),
+                    accepted.publishes(),
+                    accepted.deliveries())) {
                 channel.pipeline().addBefore(ChannelHandlerNames.PLUGIN_INITIALIZER_HANDLER, null, handler);
             }
             HeldConnack held = Objects.requireNonNull(connack);

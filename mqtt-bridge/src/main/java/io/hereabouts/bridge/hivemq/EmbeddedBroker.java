@@ -21,10 +21,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
@@ -56,7 +53,6 @@ public final class EmbeddedBroker implements AutoCloseable {
             EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop, EdgeMetrics metrics, Connections connections)
             throws InterruptedException {
         Listeners listeners = config.listeners();
-        Set<Executor> eventLoops = ConcurrentHashMap.newKeySet();
         EmbeddedBroker broker =
                 lifecycle.own(start(listeners, config.settings().mqtt().maxPacket(), channel -> {
                     ConnectionHandler.install(
@@ -64,7 +60,7 @@ public final class EmbeddedBroker implements AutoCloseable {
                     if (listeners.proxyProtocol()) {
                         ProxyHeaderHandler.install(channel, () -> metrics.refused("connection", "no_proxy_header"));
                     }
-                    if (eventLoops.add(channel.eventLoop())) {
+                    if (lifecycle.eventLoops().add(channel.eventLoop())) {
                         lifecycle.watchdog().watch("an MQTT event loop", channel.eventLoop());
                     }
                 }));

@@ -18,12 +18,10 @@ import java.util.stream.Stream;
  * Passes the SUBSCRIBE and UNSUBSCRIBE packets of a connection to the edge. Consecutive packets of the same type are
  * passed on together, so that they share commits. Until they are answered, this handler holds the client's other
  * requests, so that all take effect in order. For example, a client that subscribes and publishes without waiting
- * receives its own message. PINGREQ and acknowledgements are not held. Confined to the connection's event loop.
+ * receives its own message. Requests are also held behind a PUBLISH that the {@link ReadThrottle} delays.
+ * PINGREQ and acknowledgements are not held. Confined to the connection's event loop.
  */
 final class SubscribeHandler extends ChannelInboundHandlerAdapter {
-
-    /** The handler stops reading from the socket while the held packets take about this much memory. */
-    private static final long MAX_HELD_BYTES = 1 << 20;
 
     /** Further packets are held while the unanswered ones take this much memory before they are parsed. */
     private static final long MAX_UNANSWERED_BYTES = 512 << 10;
@@ -33,13 +31,15 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
     private record Held(Object packet, long bytes) {}
 
     private final SubscribeIntake intake;
+    private final ReadThrottle throttle;
     private final Deque<Held> held = new ArrayDeque<>(0);
     private long heldBytes;
     private long unansweredBytes;
     private Class<?> unansweredType = SUBSCRIBE.class;
 
-    SubscribeHandler(SubscribeIntake intake) {
+    SubscribeHandler(SubscribeIntake intake, ReadThrottle throttle) {
         this.intake = intake;
+        this.throttle = throttle;
     }
 
     @Override
@@ -48,10 +48,10 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
                 || packet instanceof SUBSCRIBE
                 || packet instanceof UNSUBSCRIBE
                 || packet instanceof DISCONNECT;
-        if (keepsOrder && !(held.isEmpty() && mayProcess(packet))) {
+        if (keepsOrder) {
             held.add(new Held(packet, weigh(packet)));
             heldBytes += held.getLast().bytes();
-            applyBackpressure(ctx);
+            processHeld(ctx);
         } else {
             process(ctx, packet);
         }
@@ -91,15 +91,15 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void processHeld(ChannelHandlerContext ctx) {
-        while (!held.isEmpty() && mayProcess(held.element().packet())) {
+        while (!held.isEmpty() && mayProcess(held.element().packet()) && isAdmitted(ctx, held.element())) {
             heldBytes -= held.element().bytes();
             process(ctx, held.remove().packet());
         }
-        applyBackpressure(ctx);
+        throttle.update(heldBytes);
     }
 
-    private void applyBackpressure(ChannelHandlerContext ctx) {
-        ctx.channel().config().setAutoRead(heldBytes < MAX_HELD_BYTES);
+    private boolean isAdmitted(ChannelHandlerContext ctx, Held next) {
+        return !(next.packet() instanceof PUBLISH) || throttle.admits(next.bytes(), () -> processHeld(ctx));
     }
 
     /** A client may close its socket without waiting for a SUBACK. Its messages and its DISCONNECT still count. */
@@ -119,7 +119,7 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
             return weigh(unsubscribe.getTopics().stream(), unsubscribe.getUserProperties());
         }
         // Reading stops at a DISCONNECT. Otherwise the end of the stream would cancel the SUBSCRIBE that is pending.
-        return MAX_HELD_BYTES;
+        return ReadThrottle.MAX_HELD_BYTES;
     }
 
     private static long weigh(Stream<String> filters, Mqtt5UserProperties properties) {

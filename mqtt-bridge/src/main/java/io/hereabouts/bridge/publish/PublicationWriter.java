@@ -13,28 +13,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes publications to the current generation of the Kafka topic {@code publications}. Publications with the same key
- * and QoS are written in the order of their submission. A publisher does not wait at QoS 0, so the bytes in flight at
- * that QoS are limited. Thread-safe; writing never blocks.
+ * and QoS are written in the order of their submission. Each write is reported to the edge's
+ * {@link Backpressure}. Thread-safe; writing never blocks.
  */
 public final class PublicationWriter implements Publishing.Sink {
 
-    private static final int RECORD_OVERHEAD_BYTES = 100;
     private static final Callback NO_CALLBACK = (sender, at, done) -> done.complete(null);
 
     private final EdgeProducer producer;
     private final EdgeProducer qos2Producer;
-    private final BufferLimit qos0;
-
-    /** The users' shares of the buffer that QoS 0 and 1 have in common; the producer limits the total itself. */
-    private final BufferLimit producerBuffer;
+    private final Backpressure backpressure;
 
     private volatile Target target;
 
@@ -59,12 +53,11 @@ public final class PublicationWriter implements Publishing.Sink {
     }
 
     /** @param topics the generation to write to until {@link #switchTo} is called */
-    public PublicationWriter(EdgeProducers producers, TopicCatalogue topics, long qos0Bytes) {
+    public PublicationWriter(EdgeProducers producers, TopicCatalogue topics, Backpressure backpressure) {
         this.producer = producers.publications();
         this.qos2Producer = producers.qos2();
         this.target = new Target(topics);
-        this.producerBuffer = new BufferLimit(producer.bufferBytes());
-        this.qos0 = new BufferLimit(qos0Bytes);
+        this.backpressure = backpressure;
     }
 
     /** The producer of publications of QoS 0 and 1. */
@@ -127,30 +120,17 @@ public final class PublicationWriter implements Publishing.Sink {
      */
     public CompletableFuture<Void> reroute(int qos, String key, byte[] publication, RerouteHeader header) {
         List<Header> headers = List.of(new RecordHeader(RerouteHeader.HEADER, header.bytes()));
-        return qos == 0
-                ? qos0.reserve(null, publication.length, () -> write(producer, key, publication, headers, NO_CALLBACK))
-                : write(qos2Producer, key, publication, headers, NO_CALLBACK);
+        return write(qos == 0 ? producer : qos2Producer, key, publication, headers, NO_CALLBACK);
     }
 
     @Override
-    public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
-        return write(user, qos, key, Framing.encode(publication), NO_CALLBACK);
+    public CompletableFuture<Void> write(int qos, String key, Publication publication) {
+        return write(qos, key, Framing.encode(publication), NO_CALLBACK);
     }
 
     /** Writes a publication as {@link Publishing#write} describes, and another record after it. */
-    public CompletableFuture<Void> write(
-            @Nullable String user, int qos, String key, byte[] publication, Callback callback) {
-        if (qos == 2) {
-            return write(qos2Producer, key, publication, List.of(), callback);
-        }
-        Supplier<CompletableFuture<Void>> send = () -> write(producer, key, publication, List.of(), callback);
-        Supplier<CompletableFuture<Void>> buffered =
-                user == null ? send : () -> producerBuffer.reserve(user, bufferBytes(key, publication), send);
-        return qos == 0 ? qos0.reserve(user, publication.length, buffered) : buffered.get();
-    }
-
-    private static int bufferBytes(String key, byte[] publication) {
-        return RECORD_OVERHEAD_BYTES + key.length() + publication.length;
+    public CompletableFuture<Void> write(int qos, String key, byte[] publication, Callback callback) {
+        return write(qos == 2 ? qos2Producer : producer, key, publication, List.of(), callback);
     }
 
     private CompletableFuture<Void> write(
@@ -159,7 +139,11 @@ public final class PublicationWriter implements Publishing.Sink {
         byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
         Target to = begin();
         int partition = Partitions.partitionOf(keyBytes, to.generation.partitions());
-        sender.send(new ProducerRecord<>(to.topic, partition, keyBytes, publication, headers), (offset, failure) -> {
+        var record = new ProducerRecord<>(to.topic, partition, keyBytes, publication, headers);
+        backpressure.addToBuffer(keyBytes.length + publication.length, done);
+        backpressure.addToBacklog(partition, publication.length).ifPresent(receipt -> record.headers()
+                .add(receipt.toHeader()));
+        sender.send(record, (offset, failure) -> {
             to.ended();
             if (failure == null) {
                 callback.stored(sender, new SourcePosition(to.generation.number(), partition, offset), done);

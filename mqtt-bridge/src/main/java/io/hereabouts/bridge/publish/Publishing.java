@@ -25,7 +25,7 @@ public final class Publishing {
     /** Writes publications without RETAIN: to Kafka, or to the journal of a field edge. */
     public interface Sink {
         /** See {@link Publishing#write}. */
-        CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
+        CompletableFuture<Void> write(int qos, String key, Publication publication);
 
         /** Returns the reason why the sink cannot take any publication now; empty if the sink has space. */
         default Optional<String> full() {
@@ -45,19 +45,13 @@ public final class Publishing {
         CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
     }
 
-    /** The limit on QoS 2 publications that wait for Kafka. It equals the default size of the producer's buffer. */
-    private static final long MAX_QOS_2_BYTES = 32L << 20;
-
-    /** The estimated memory of a waiting publication, in addition to its encoded size. */
-    private static final int WAITING_BYTES = 512;
-
     private final EdgeMetrics metrics;
     private final BooleanSupplier kafkaDown;
     private final Sink writer;
     private final RetainedSink retained;
     private final PublishRules rules;
     private final EntityPoints points;
-    private final BufferLimit qos2 = new BufferLimit(MAX_QOS_2_BYTES);
+    private final Backpressure backpressure;
 
     /** @param known whether an entity may be published about */
     public Publishing(
@@ -65,12 +59,14 @@ public final class Publishing {
             EdgeConfig config,
             EdgeMetrics metrics,
             BooleanSupplier kafkaDown,
+            Backpressure backpressure,
             Sink writer,
             RetainedSink retained,
             Predicate<EntityId> known) {
         this.points = followPoints(lifecycle, config);
         this.metrics = metrics;
         this.kafkaDown = kafkaDown;
+        this.backpressure = backpressure;
         this.writer = writer;
         this.retained = retained;
         this.rules = new PublishRules(config.names().entity(), known);
@@ -89,16 +85,20 @@ public final class Publishing {
         return points;
     }
 
+    public Backpressure backpressure() {
+        return backpressure;
+    }
+
     public PublishRules rules() {
         return rules;
     }
 
     /**
-     * Refuses a PUBLISH that cannot be stored now. A PUBLISH of QoS 2 is accepted while Kafka is down, because it is
-     * retried until Kafka has it.
+     * Refuses a PUBLISH that cannot be stored now. While Kafka is down, a PUBLISH of QoS 2 is accepted as long as
+     * the write buffer has space, because it is retried until Kafka has it.
      */
     public void checkAvailable(int qos) throws RefusedException {
-        if (qos < 2 && isKafkaDown()) {
+        if (isKafkaDown() && (qos < 2 || backpressure.isBufferFull())) {
             throw new RefusedException(Reason.KAFKA_DOWN, "Kafka does not answer, try again later");
         }
         Optional<String> full = writer.full();
@@ -169,9 +169,9 @@ public final class Publishing {
     /**
      * Writes a message; completes when Kafka has it, or exceptionally when it does not.
      *
-     * @param user who is charged for buffers and retained memory; null without a security file
-     * @param qos how it is written, which may differ from the QoS in the message: 0 fails at once if the buffer is
-     *     full, 1 after {@code edge.publish-timeout}, 2 is retried until Kafka acknowledges it
+     * @param user who is charged for retained memory; null without a security file
+     * @param qos how it is written, which may differ from the QoS in the message: 0 and 1 fail after
+     *     {@code edge.publish-timeout}, 2 is retried until Kafka acknowledges it
      * @param key the result of {@link PublishRules#keyOf}
      */
     public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
@@ -181,7 +181,7 @@ public final class Publishing {
     private CompletableFuture<Void> send(@Nullable String user, int qos, String key, Publication publication) {
         return publication.getRetain()
                 ? retained.write(user, qos, key, publication)
-                : writer.write(user, qos, key, publication);
+                : writer.write(qos, key, publication);
     }
 
     /** Writes a PUBLISH of QoS 2 like {@link #write}, after its session has stored the packet id. */
@@ -199,10 +199,10 @@ public final class Publishing {
                                 : Publication.newBuilder(publication)
                                         .setPublicationId(id)
                                         .build()));
-        return qos2.reserve(
-                user,
-                Framing.encode(publication).length + WAITING_BYTES,
-                () -> reservingRetained(user, key, publication, write));
+        CompletableFuture<Void> stored = reservingRetained(user, key, publication, write);
+        // The publication takes memory before the sink has it, while the session is being stored.
+        backpressure.addToBuffer(Framing.encode(publication).length, stored);
+        return stored;
     }
 
     /** Counts the final result of a {@link #write}. */

@@ -62,7 +62,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
         RetainedKey key = new RetainedKey(message.getTopic(), entity);
         // Kafka refuses a timestamp from the future, and the clock of a field edge may be wrong.
         long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
-        return publications.write(user, qos, entity, publication, (sender, at, done) -> {
+        return publications.write(qos, entity, publication, (sender, at, done) -> {
             if (at.offset() < 0) {
                 done.completeExceptionally(new InvalidOffsetException("Kafka returned no offset for the publication"));
                 return;

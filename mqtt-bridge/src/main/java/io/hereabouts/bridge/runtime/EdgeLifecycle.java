@@ -41,6 +41,7 @@ public final class EdgeLifecycle implements HealthCheck, AutoCloseable {
 
     private final String runId = Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
     private final LoopWatchdog watchdog = new LoopWatchdog();
+    private final EventLoopBarrier eventLoops = new EventLoopBarrier();
     private final List<Runnable> onFailure = new CopyOnWriteArrayList<>();
     private final Started owned = new Started();
     private final List<Runnable> afterStart = new CopyOnWriteArrayList<>();
@@ -70,6 +71,10 @@ public final class EdgeLifecycle implements HealthCheck, AutoCloseable {
     /** The part of the edge's liveness check that detects stuck threads. */
     public LoopWatchdog watchdog() {
         return watchdog;
+    }
+
+    public EventLoopBarrier eventLoops() {
+        return eventLoops;
     }
 
     /** The edge loop. */

@@ -1,0 +1,273 @@
+package io.hereabouts.bridge.publish;
+
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.kafka.Receipt;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when an edge processes a PUBLISH, so that it accepts only what it can store and deliver. Publishers wait
+ * while the write buffer or the {@link Backlog} is full. The queues of subscribers do not count, so a slow subscriber
+ * slows nobody.
+ *
+ * <p>Waiting publishers take turns by deficit round robin (Shreedhar and Varghese, 1996), first among users, and then
+ * among the connections of a user. A connection that publishes at most twice a second needs no turn.
+ *
+ * <p>The <em>cost</em> of a publication is its size in bytes plus 1,024. Thread-safe; no method blocks.
+ */
+public final class Backpressure {
+
+    private static final long FIXED_COST = 1_024;
+    private static final long COST_PER_TURN = 32L << 10;
+
+    /** A connection may skip the queue once in this time. A publication counts once for each turn that it needs. */
+    private static final long SKIP_INTERVAL_MILLIS = 500;
+
+    private static final long SKIP_BURST = 10;
+
+    /** About 500 small publications a second. An edge that is too busy to deliver that many skips ticks. */
+    private static final long MINIMUM_PER_TICK = 64L << 10;
+
+    private static final long MAX_MINIMUM_DEBT = 20 * MINIMUM_PER_TICK;
+
+    private final Backlog backlog;
+    private final long maxUnstored;
+    private final BooleanSupplier storeDown;
+    private final LongSupplier clock;
+
+    /** The waiting publishers of each user. The first user has the next turn. */
+    private final Map<String, Deque<Publisher>> waiting = new LinkedHashMap<>();
+
+    private long unstored;
+
+    /** The cost that publishers were allowed to write, but may not have written yet. */
+    private long reserved;
+
+    /**
+     * The cost that waiting publishers may write although the backlog is full: a quarter of what passes. So they are
+     * not shut out by a router that catches up after an outage, or by many connections that skip the queue.
+     */
+    private long guaranteed;
+
+    /** A token bucket for the rate that the edge accepts even while other writers, such as a replay, cause a lag. */
+    private long minimum;
+
+    /** @param clock the milliseconds of a monotonic clock */
+    public Backpressure(EdgeId edge, String run, long bufferBytes, BooleanSupplier storeDown, LongSupplier clock) {
+        this.backlog = new Backlog(edge, run);
+        // A producer's batches may be half empty. Its buffer also serves wills, and connections that skip the queue.
+        this.maxUnstored = bufferBytes / 4;
+        this.storeDown = storeDown;
+        this.clock = clock;
+    }
+
+    /**
+     * Creates the backpressure of an edge, with its timer and its gauges.
+     *
+     * @param bufferBytes the size of the buffer in which publications wait until they are stored
+     * @param storeDown whether publications are being refused; nobody waits then, so that clients get the refusal
+     */
+    public static Backpressure start(
+            EdgeLifecycle lifecycle, EdgeId edge, EdgeMetrics metrics, long bufferBytes, BooleanSupplier storeDown) {
+        var backpressure = new Backpressure(
+                edge,
+                lifecycle.runId(),
+                bufferBytes,
+                storeDown,
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        lifecycle.loop().every(EdgeLoop.TICK, () -> {
+            if (!lifecycle.eventLoops().hasWaitedSinceLastCall()) {
+                backpressure.tick();
+            }
+        });
+        metrics.gauge("hereabouts.edge.publishers.paused", backpressure::waitingPublishers);
+        metrics.gauge("hereabouts.edge.backlog.bytes", backpressure::backlogCost);
+        return backpressure;
+    }
+
+    /**
+     * Creates the publisher of a new connection.
+     *
+     * @param user null without a security file
+     */
+    public Publisher open(@Nullable String user) {
+        return new Publisher(Objects.requireNonNullElse(user, ""));
+    }
+
+    /** Counts a publication against the write buffer until {@code stored} completes in any way. */
+    public void addToBuffer(int bytes, CompletableFuture<Void> stored) {
+        changeUnstored(FIXED_COST + bytes);
+        var unused = stored.whenComplete((done, failure) -> changeUnstored(-FIXED_COST - bytes));
+    }
+
+    private synchronized void changeUnstored(long cost) {
+        unstored += cost;
+        giveTurns();
+    }
+
+    /** Adds a publication to the backlog. If the result is present, it must later be given to {@link #passed}. */
+    public synchronized Optional<Receipt> addToBacklog(int partition, int bytes) {
+        return backlog.add(partition, FIXED_COST + bytes);
+    }
+
+    /** Reports that the edge has dispatched its deliveries up to the publication with this receipt. */
+    public synchronized void passed(Receipt receipt) {
+        long cost = backlog.remove(receipt, clock.getAsLong());
+        guaranteed = waiting.isEmpty() ? 0 : Math.min(maxUnstored, guaranteed + cost / 4);
+        giveTurns();
+    }
+
+    synchronized void tick() {
+        backlog.tick(clock.getAsLong());
+        minimum = Math.min(0, minimum) + MINIMUM_PER_TICK;
+        giveTurns();
+    }
+
+    /** Whether the write buffer is too full even for connections that skip the queue. */
+    synchronized boolean isBufferFull() {
+        return unstored + reserved >= maxUnstored + maxUnstored / 2;
+    }
+
+    private synchronized long backlogCost() {
+        return backlog.total();
+    }
+
+    private synchronized int waitingPublishers() {
+        return waiting.values().stream().mapToInt(Deque::size).sum();
+    }
+
+    private boolean hasCapacity() {
+        return (unstored + reserved < maxUnstored && (reserved < backlog.available() || guaranteed > 0 || minimum > 0))
+                || storeDown.getAsBoolean();
+    }
+
+    private void giveTurns() {
+        while (!waiting.isEmpty() && hasCapacity()) {
+            String user = waiting.keySet().iterator().next();
+            Deque<Publisher> publishers = Objects.requireNonNull(waiting.remove(user));
+            Publisher next = publishers.remove();
+            if (!next.takeTurn()) {
+                publishers.add(next);
+            }
+            if (!publishers.isEmpty()) {
+                waiting.put(user, publishers);
+            }
+        }
+    }
+
+    /** One connection's access to the capacity of the edge. */
+    public final class Publisher {
+        private final String user;
+        private @Nullable Runnable resume;
+        private long needed;
+
+        /** The cost of the turns that this publisher has collected while it waits. */
+        private long collected;
+
+        /** This publisher's part of {@link #reserved}. */
+        private long reservation;
+
+        private long unspent;
+        private long skipsUsedUntil = Long.MIN_VALUE;
+
+        private Publisher(String user) {
+            this.user = user;
+        }
+
+        /**
+         * Returns whether a PUBLISH of this size may be processed now. The caller must {@link #release} when it has
+         * processed its packets, or else {@link #awaitTurn}.
+         */
+        public boolean tryAcquire(long bytes) {
+            long cost = FIXED_COST + bytes;
+            synchronized (Backpressure.this) {
+                if (cost > unspent) {
+                    if (!hasCapacity() && !trySkipQueue(cost)) {
+                        return false;
+                    }
+                    reserve(cost - unspent);
+                }
+                unspent -= cost;
+                return true;
+            }
+        }
+
+        private boolean trySkipQueue(long cost) {
+            long now = clock.getAsLong();
+            long until = Math.max(skipsUsedUntil, now) + SKIP_INTERVAL_MILLIS * (1 + cost / COST_PER_TURN);
+            if (until > now + SKIP_BURST * SKIP_INTERVAL_MILLIS || isBufferFull()) {
+                return false;
+            }
+            skipsUsedUntil = until;
+            return true;
+        }
+
+        private void reserve(long cost) {
+            if (guaranteed > 0) {
+                guaranteed -= cost;
+            }
+            minimum = Math.max(-MAX_MINIMUM_DEBT, minimum - cost);
+            reserved += cost;
+            reservation += cost;
+            unspent += cost;
+        }
+
+        /** Ends a turn, and gives back the capacity that was reserved for it. */
+        public void release() {
+            synchronized (Backpressure.this) {
+                reserved -= reservation;
+                reservation = 0;
+                unspent = 0;
+                giveTurns();
+            }
+        }
+
+        /**
+         * Ends a turn, and waits for the next one. Only {@link #close} may be called during the wait.
+         *
+         * @param whenReady called once when {@link #tryAcquire} will succeed for this size. The call comes from any
+         *     thread and holds a lock, so it must only schedule the work.
+         */
+        public void awaitTurn(long bytes, Runnable whenReady) {
+            synchronized (Backpressure.this) {
+                needed = FIXED_COST + bytes;
+                collected = 0;
+                resume = whenReady;
+                waiting.computeIfAbsent(user, absent -> new ArrayDeque<>()).add(this);
+                release();
+            }
+        }
+
+        /** Returns whether the wait is over. A large publication has to collect several turns. */
+        private boolean takeTurn() {
+            Runnable task = resume;
+            collected += COST_PER_TURN;
+            if (task != null && collected >= needed) {
+                resume = null;
+                reserve(collected);
+                task.run();
+            }
+            return resume == null;
+        }
+
+        /** Stops waiting, and releases. Must be called at the end of the connection. */
+        public void close() {
+            synchronized (Backpressure.this) {
+                resume = null;
+                release();
+            }
+        }
+    }
+}
