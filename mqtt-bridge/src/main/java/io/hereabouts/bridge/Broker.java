@@ -29,9 +29,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * The features that an ordinary edge and a field edge have in common: sessions, subscribing, wills, status topics and the
- * MQTT listeners. An ordinary edge passes in parts that work on Kafka, and a field edge parts that work on its journal.
- * Used by the thread that starts the edge.
+ * The features that an ordinary edge and a field edge have in common: sessions, subscribing, wills, status topics and
+ * the MQTT listeners. An ordinary edge passes in parts that work on Kafka, and a field edge parts that work on its
+ * journal. Used by the thread that starts the edge.
  */
 public final class Broker {
 

@@ -81,7 +81,7 @@ final class EdgeStack implements AutoCloseable {
         return edge;
     }
 
-    /** Limits of an edge that waits so long for Kafka. */
+    /** Configures an edge that waits for Kafka until the given timeout. */
     static EdgeConfig.Builder waitingForKafka(EdgeConfig.Builder builder, Duration publishTimeout) {
         return builder.set("edge.publish-timeout", publishTimeout)
                 // so that nothing but a test's packets finds out that Kafka is down

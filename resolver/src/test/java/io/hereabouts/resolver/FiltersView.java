@@ -22,8 +22,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Headers;
 
 /**
- * What {@code filters} says, in two ways that must agree: to a reader that ignores what is not newer by epoch version, as
- * routers do that follow live, and to one that finds the last record of each key only, as after a compaction.
+ * What {@code filters} says, in two ways that must agree: to a reader that ignores what is not newer by epoch version,
+ * as routers do that follow live, and to one that finds the last record of each key only, as after a compaction.
  */
 record FiltersView(Map<String, Set<String>> byEpochVersion, Map<String, Set<String>> compacted) {
 

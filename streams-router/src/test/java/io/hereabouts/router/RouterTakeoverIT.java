@@ -27,7 +27,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Partitions change hands: by joining and leaving, by a kill beside a survivor, and behind the back of a stalled owner. */
+/**
+ * Partitions change hands: by joining and leaving, by a kill beside a survivor, and behind the back of a stalled owner.
+ */
 @Tag("chaos")
 class RouterTakeoverIT {
 
@@ -77,7 +79,9 @@ class RouterTakeoverIT {
         }
     }
 
-    /** Both routers have partitions; each in turn is stopped until the other has taken all, and woken amid publications. */
+    /**
+     * Both routers have partitions; each in turn is stopped until the other has taken all, and woken amid publications.
+     */
     @Test
     void shouldMissNothingWhenAStalledOwnerWakes() throws Exception {
         long seed = newSeed();

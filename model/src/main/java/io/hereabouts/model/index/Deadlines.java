@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A set of keys, each of which is due at a time or at an offset. Finding the due keys costs only by their number, so a
- * timer need not pass over everything that waits. Each other operation is logarithmic. Not thread-safe.
+ * A set of keys, each of which is due at a time or at an offset. Taking the due keys does not visit the other keys, so
+ * a timer stays cheap while many keys wait. Each other operation is logarithmic. Not thread-safe.
  */
 public final class Deadlines<K> {
 

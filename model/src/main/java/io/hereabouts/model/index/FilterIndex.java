@@ -362,7 +362,7 @@ public final class FilterIndex {
         }
     }
 
-    /** Returns the codes of the edges with a matching interest in {@code *}, and the complements of those of groups. */
+    /** Returns the code of each edge with a matching interest in {@code *}, and {@code ~code} of each such group. */
     private int[] matchEverywhere(String topicName, Matches out) {
         Set<Integer> codes = new HashSet<>();
         direct.forEachMatching(NeighborhoodId.EVERYWHERE.handle(), topicName, edge -> codes.add(edgeCode(edge, out)));

@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * Once these interests are also active here, the old log is {@linkplain DeliveryLog#cut cut}: every later publication
  * is in this edge's log too. The session continues in this edge's log, and its watermarks remove the duplicates.
  *
- * <p>Sessions at the same offset form a {@link Cohort}. A sweep begins at the lowest cohort of a log, and absorbs each
- * cohort that it reaches. A session that arrives behind a sweep waits for the next one. Every other read is for the
- * leading cohort, so newcomers do not hold up the sessions that are nearly done. Has no I/O. Owned by the edge loop.
+ * <p>Sessions at the same offset form a {@link Cohort}. A sweep begins at the lowest cohort of a log, and merges each
+ * cohort that it reaches. A session that arrives behind a sweep waits for the next one. Reads alternate between the
+ * sweep and the cohort with the highest offset, so new sessions do not delay the sessions that are nearly done. Has no
+ * I/O. Owned by the edge loop.
  */
 final class CatchUp {
 
@@ -48,7 +49,10 @@ final class CatchUp {
         long sweepOffset = Long.MAX_VALUE;
         boolean reading;
 
-        /** Moves a cohort that is not in the map forward, and returns it merged with the cohorts that it has reached. */
+        /**
+         * Advances a cohort that is not in {@link #cohorts}, and returns it merged with the cohorts that it has reached
+         * on the way.
+         */
         Cohort moveTo(long offset, Cohort cohort) {
             long from = cohort.offset;
             cohort.offset = Math.max(from, offset);
@@ -71,7 +75,10 @@ final class CatchUp {
     private final LongSupplier consumed;
     private final Map<EdgeId, Scan> scans = new LinkedHashMap<>();
 
-    /** For each session in another edge's log, an offset of this edge's log from before its interests were active here. */
+    /**
+     * For each session that reads another edge's log, the offset at which it will continue in this edge's log. The
+     * offset is from before the session's interests were active here.
+     */
     private final Map<Outbox, Long> resumeAt = new HashMap<>();
 
     /** The clients whose sessions are new, or whose areas or interests may have become ready. */
@@ -155,7 +162,7 @@ final class CatchUp {
         }
     }
 
-    /** Takes each session as far as it can go now. To be called periodically. */
+    /** Prepares the woken sessions, and starts a read in each log that has none. To be called periodically. */
     void advance() {
         while (!woken.isEmpty()) {
             Outbox outbox = outboxes.of(woken.remove());
@@ -174,7 +181,10 @@ final class CatchUp {
         });
     }
 
-    /** Lets a session read once the areas of its geofences are known, and asks for its cut once its interests are active. */
+    /**
+     * Lets a session read once the areas of its geofences are known, and asks for its cut once its interests are
+     * active.
+     */
     private void prepare(Outbox outbox) {
         if (outbox.progress.cohort == null) {
             if (!subscriptions.awaitAreasKnown(outbox.client, wake)) {

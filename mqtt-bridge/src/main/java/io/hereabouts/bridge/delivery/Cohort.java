@@ -19,7 +19,7 @@ final class Cohort {
     /** The offset of the next record. */
     long offset;
 
-    /** The routers that this cohort has seen in the log, so that it skips the deliveries of fenced ones. */
+    /** The routers that this cohort has seen in the log, so that it skips the deliveries of fenced routers. */
     AppliedPositions routers = new AppliedPositions();
 
     Cohort(long offset) {

@@ -40,7 +40,7 @@ public final class DeliveryConsumer {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final int BATCH_RECORDS = 500;
 
-    /** A batch ends at this size, so that it fits into the bytes that an outbox lets wait for its socket. */
+    /** A batch ends at this size, so that it fits into the buffer between an outbox and its socket. */
     private static final int BATCH_BYTES = 256 << 10;
 
     private final EdgeLifecycle lifecycle;

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class OrphanedCopies {
 
-    /** The payloads have to be loaded, so only one batch of about this size is under way. */
+    /** Passing a copy on loads its payload. To bound the memory, one batch of this size is passed on at a time. */
     private static final long BATCH_BYTES = 4L << 20;
 
     /** @param number counts the pages of this run of the edge */

@@ -374,7 +374,9 @@ public final class Outbox {
         account();
     }
 
-    /** Reports the present size of the queue to the shared budget, the totals of the edge, and {@link LongestQueues}. */
+    /**
+     * Reports the present size of the queue to the shared budget, the totals of the edge, and {@link LongestQueues}.
+     */
     void account() {
         if (waiting.bytes() != queueBytes) {
             outboxes.queues.add(user, waiting.bytes() - queueBytes);

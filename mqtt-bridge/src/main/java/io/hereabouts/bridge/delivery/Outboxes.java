@@ -198,8 +198,8 @@ public final class Outboxes {
     }
 
     /**
-     * Returns the clients whose stored cursors may have become outdated in this round. Idle sessions are left out, unless
-     * they detect events. Must be called once at the end of each round.
+     * Returns the clients whose stored cursors may have become outdated in this round. Idle sessions are left out,
+     * unless they detect events. Must be called once at the end of each round.
      */
     public List<String> takeActiveClients() {
         List<String> clients = new ArrayList<>(fanOut.events.clients());

@@ -45,7 +45,10 @@ final class Tracker {
     /** How many fences are routed by each handle. */
     private final Map<Long, Integer> handles = new HashMap<>(2);
 
-    /** The fences that detect {@code cross}. The tracker's line may begin elsewhere than the line of its group. */
+    /**
+     * The fences that detect {@code cross}. The tracker needs its own index, because its last fix of a thing can differ
+     * from the group's.
+     */
     private final FenceIndex<Fence> withCross = new FenceIndex<>();
 
     /** The tracks without a visit, by thing. Both this map and {@link #inside} begin with the least recently used. */
@@ -236,8 +239,8 @@ final class Tracker {
     }
 
     /**
-     * Evicts a twentieth of the things, the oldest first. Visits go last, because evicting a visit loses
-     * its exit event. Returns the number of evicted things.
+     * Evicts a twentieth of the things, the oldest first. Things with a visit are evicted last, because evicting a
+     * visit loses its exit event. Returns the number of evicted things.
      */
     int evict() {
         int shared = paysForSharedFixes() ? group.fixes.size() : 0;

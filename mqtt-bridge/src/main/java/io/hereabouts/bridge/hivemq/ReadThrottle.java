@@ -22,7 +22,10 @@ final class ReadThrottle {
     /** Reading pauses when the packets that wait for a SUBACK or UNSUBACK take this much memory. */
     static final long MAX_HELD_BYTES = 1 << 20;
 
-    /** The limit while a PUBLISH waits for its turn. It is lower, because all connections may wait at once. */
+    /**
+     * Replaces {@link #MAX_HELD_BYTES} while a PUBLISH waits for its turn. This limit is lower, because all connections
+     * may wait at once.
+     */
     private static final long MAX_WAITING_BYTES = 16 << 10;
 
     private static final int MIN_READ_BYTES = 64;
@@ -98,8 +101,8 @@ final class ReadThrottle {
     }
 
     /**
-     * A short pause causes no PINGRESP. The client may have closed its socket after a burst, and a write would then
-     * reset the connection before all messages are read.
+     * Schedules the next extension of the Keep Alive. A short pause causes no PINGRESP. The client may have closed its
+     * socket after a burst, and a write would then reset the connection before all messages are read.
      */
     private void scheduleCheck(boolean isLongPause) {
         KeepAliveDisconnectHandler keepAlive = channel.pipeline().get(KeepAliveDisconnectHandler.class);

@@ -18,8 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Remembers where the newest slices of all neighborhoods are in one generation of the Kafka topic {@code filters}, and
- * makes the consumer read single slices again. A {@code Resolved} cannot replace this index: it has the offsets of an
- * interest, and the slices of a neighborhood that another edge already holds may be much older.
+ * makes the consumer read single slices again. A {@code Resolved} record cannot replace this index: that record has the
+ * offsets of an interest, and the slices of a neighborhood that another edge already holds may be much older.
  *
  * <p>Takes about 200 bytes for each neighborhood, and 40 bytes for each slice. Confined to the thread of the reader.
  */
@@ -30,8 +30,7 @@ final class SliceIndex {
 
         static Ref of(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
             if (record.value() == null) {
-                // A tombstone without epoch and version, for example one written by hand, counts as older than any
-                // slice.
+                // A tombstone without epoch and version, such as a handwritten one, is older than any slice.
                 return new Ref(
                         record.partition(),
                         record.offset(),

@@ -8,7 +8,8 @@ import java.util.Optional;
 
 /**
  * The cost of the publications that an edge has accepted, and that have not yet passed a router and the edge's own
- * deliveries. The edge learns what has passed from {@link Receipt}s.
+ * deliveries. {@link Backpressure} defines the cost. A returned {@link Receipt} tells the edge which publications have
+ * passed.
  *
  * <p>The backlog is full when it exceeds what has passed in the last half second, plus a constant. By Little's law, a
  * publication then waits about half a second, whatever the capacity is. The constant makes edges that share a router
@@ -94,7 +95,10 @@ final class Backlog {
         return cost;
     }
 
-    /** Silence is counted in ticks and not in time, because a busy edge skips ticks and reads its receipts late. */
+    /**
+     * Counts one more tick for each partition that awaits a receipt. The wait is measured in ticks and not in time,
+     * because a busy edge skips ticks and reads its receipts late.
+     */
     void tick(long now) {
         decay(now);
         counted = 0;

@@ -32,12 +32,18 @@ public final class Backpressure {
     private static final long FIXED_COST = 1_024;
     private static final long COST_PER_TURN = 32L << 10;
 
-    /** A connection may skip the queue once in this time. A publication counts once for each turn that it needs. */
+    /**
+     * A connection may publish without waiting for a turn once in this time. A large publication uses up one such
+     * interval for each turn that it would need.
+     */
     private static final long SKIP_INTERVAL_MILLIS = 500;
 
     private static final long SKIP_BURST = 10;
 
-    /** About 500 small publications a second. An edge that is too busy to deliver that many skips ticks. */
+    /**
+     * The cost that is accepted in each tick even if the backlog is full: about 500 small publications a second. An
+     * edge that is too busy to deliver that many skips ticks.
+     */
     private static final long MINIMUM_PER_TICK = 64L << 10;
 
     private static final long MAX_MINIMUM_DEBT = 20 * MINIMUM_PER_TICK;
@@ -56,8 +62,9 @@ public final class Backpressure {
     private long reserved;
 
     /**
-     * The cost that waiting publishers may write although the backlog is full: a quarter of what passes. So they are
-     * not shut out by a router that catches up after an outage, or by many connections that skip the queue.
+     * The cost that waiting publishers may write although the backlog is full: a quarter of the cost that leaves the
+     * backlog. These publishers are therefore not starved by a router that catches up after an outage, or by many
+     * connections that skip the queue.
      */
     private long guaranteed;
 
@@ -262,7 +269,7 @@ public final class Backpressure {
             return resume == null;
         }
 
-        /** Stops waiting, and releases. Must be called at the end of the connection. */
+        /** Stops waiting, and releases the reserved capacity. Must be called at the end of the connection. */
         public void close() {
             synchronized (Backpressure.this) {
                 resume = null;

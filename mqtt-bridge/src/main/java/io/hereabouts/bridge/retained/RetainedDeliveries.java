@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins a subscription's retained messages to its live messages, so that no message comes twice or after a newer one
- * with the same topic name and entity. A new subscription starts with a snapshot of the retained messages, and skips the
- * live messages that are older than the snapshot. Later it receives the candidates that have not come live. Has no I/O;
- * times are in milliseconds since 1970. Owned by the edge loop.
+ * with the same topic name and entity. A new subscription starts with a snapshot of the retained messages, and skips
+ * the live messages that are older than the snapshot. Later it receives the candidates that have not come live. Has no
+ * I/O; times are in milliseconds since 1970. Owned by the edge loop.
  */
 final class RetainedDeliveries {
 
@@ -138,8 +138,7 @@ final class RetainedDeliveries {
         if (!request.replaces || liveCount == liveCountAtLookup) {
             return matches;
         }
-        // The replaced subscription was served during the lookup, and may have got a newer message than the snapshot
-        // has.
+        // The replaced subscription was served during the lookup, so it may have got a message after the snapshot.
         long handle = request.subscription.neighborhood().handle();
         return matches.stream()
                 .filter(retained -> {

@@ -27,8 +27,8 @@ import java.util.function.Predicate;
  * neighborhood. It also does if it is retained within a grace period after a search or such an entry, because it may
  * have been routed earlier.
  *
- * <p>A candidate waits for the {@link RoutingWatermark}. Only then is it known whether the subscription has received the
- * message live. Has no I/O; times are in milliseconds. Owned by the reader thread.
+ * <p>A candidate waits for the {@link RoutingWatermark}. Only then is it known whether the subscription has received
+ * the message live. Has no I/O; times are in milliseconds. Owned by the reader thread.
  */
 final class RetainedFeed {
 

@@ -64,7 +64,9 @@ final class RetainedReader {
     /** Lookups that wait until these end offsets have been read. */
     private record Barrier(List<RetainedLookup> lookups, Map<TopicPartition, Long> ends) {}
 
-    /** A lookup that needs members. While nothing is retained, no members are read, and it waits out its grace period. */
+    /**
+     * A lookup that needs members. While nothing is retained, no members are read, and it waits out its grace period.
+     */
     private record NeedsMembers(RetainedLookup lookup, long until) {}
 
     private final EdgeLifecycle lifecycle;

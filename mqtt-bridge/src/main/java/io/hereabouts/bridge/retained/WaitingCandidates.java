@@ -17,12 +17,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The retained candidates that wait for the {@link RoutingWatermark}. They are sorted by their offsets in each partition
- * of {@code publications}, so finding the due ones does not visit the others. Owned by the reader thread.
+ * The retained candidates that wait for the {@link RoutingWatermark}. They are sorted by their offsets in each
+ * partition of {@code publications}, so finding the due ones does not visit the others. Owned by the reader thread.
  */
 final class WaitingCandidates {
 
-    /** How many candidates of one key wait: the first, because it may be due soon, and the last. */
+    /** Only two candidates of a key wait: the oldest, because it may be due soon, and the newest. */
     private static final int MAX_PER_KEY = 2;
 
     private static final Comparator<Retained> BY_OFFSET = Comparator.comparingLong(

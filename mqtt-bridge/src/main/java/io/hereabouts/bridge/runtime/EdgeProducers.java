@@ -25,7 +25,7 @@ public record EdgeProducers(
 
     /**
      * How long a publication waits for others to share its request. A batch stays together on its way through the
-     * router and back, so this one wait saves requests at all four steps.
+     * router and back, so this one wait saves produce and fetch requests of both the edge and the router.
      */
     private static final int LINGER_MILLIS = 3;
 

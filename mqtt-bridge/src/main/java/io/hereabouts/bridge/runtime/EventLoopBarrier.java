@@ -27,7 +27,8 @@ public final class EventLoopBarrier {
     }
 
     /**
-     * Reports that a batch of records was dispatched. The result completes, on any thread, when the next batch may be.
+     * Reports that a batch of records was dispatched. The result completes, on any thread, when the next batch may be
+     * dispatched.
      *
      * @param bytes the size of the records
      */

@@ -32,7 +32,7 @@ final class Adoption {
     private final InstantSource clock;
     private final Duration adoptAfter;
 
-    /** The clients of edges that are down, as far as the present pass has not examined them yet. */
+    /** The clients of edges that are down which the current pass has yet to examine. */
     private final Deque<String> unexamined = new ArrayDeque<>();
 
     Adoption(Peers peers, InstantSource clock, Duration adoptAfter) {
@@ -41,7 +41,9 @@ final class Adoption {
         this.adoptAfter = adoptAfter;
     }
 
-    /** Returns the claims to adopt now. Must be called once per round. Examines only sessions of edges that are down. */
+    /**
+     * Returns the claims to adopt now. Must be called once per round. Examines only sessions of edges that are down.
+     */
     List<StoredClaim> due() {
         StoredSessions registry = peers.registry();
         if (unexamined.isEmpty()) {

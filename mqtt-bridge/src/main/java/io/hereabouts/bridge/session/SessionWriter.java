@@ -293,7 +293,10 @@ final class SessionWriter {
         entries.addAll(0, records);
     }
 
-    /** The tombstones must follow the cursors of the members that have taken the copies. */
+    /**
+     * Deletes the pages whose copies were passed on. The tombstones must follow the cursors of the members that have
+     * taken the copies.
+     */
     private void deleteOrphanedPages() {
         for (long number : deliveries.outboxes().orphans().takeFinished()) {
             entries.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CURSOR), null));

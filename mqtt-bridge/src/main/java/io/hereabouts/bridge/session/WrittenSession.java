@@ -29,7 +29,10 @@ final class WrittenSession {
     /** The object from which each part was encoded, by the part's name. Excludes claim, cursor and subscriptions. */
     final Map<String, Object> parts = new LinkedHashMap<>(2);
 
-    /** The same for subscriptions. They are kept apart, because a write visits only those that have changed. */
+    /**
+     * The object from which each subscription was encoded, by the part's name. Subscriptions are not in {@link #parts},
+     * because a write visits only the changed subscriptions.
+     */
     final Map<String, Object> subscriptions = new LinkedHashMap<>(2);
 
     /** The tasks to run when Kafka has the next write. */

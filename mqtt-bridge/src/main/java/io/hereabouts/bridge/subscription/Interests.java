@@ -320,7 +320,9 @@ final class Interests {
         return state == null || state.refused || isActive(state);
     }
 
-    /** Runs the task once, when an unsettled interest has {@linkplain #isSettled settled}. Equal tasks run only once. */
+    /**
+     * Runs the task once, when an unsettled interest has {@linkplain #isSettled settled}. Equal tasks run only once.
+     */
     void whenSettled(Interest interest, Runnable task) {
         Objects.requireNonNull(states.get(interest)).watchers.add(task);
     }

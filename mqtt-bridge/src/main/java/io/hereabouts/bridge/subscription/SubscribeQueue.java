@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Groups the SUBSCRIBE packets of one connection. One batch is executed at a time. The packets that arrive meanwhile form
- * the next batch, and share its round trips to resolvers and routers, and its commit. Confined to the edge loop.
+ * Groups the SUBSCRIBE packets of one connection. One batch is executed at a time. The packets that arrive meanwhile
+ * form the next batch, and share its round trips to resolvers and routers, and its commit. Confined to the edge loop.
  */
 final class SubscribeQueue {
 
-    /** A batch costs the edge loop no more than the largest single SUBSCRIBE. */
+    /** Limits a batch, so that it costs the edge loop no more than the largest single SUBSCRIBE. */
     private static final int MAX_SUBSCRIPTIONS = 1_000;
 
     /** All subscriptions of a batch have one deadline, and a resolver may take long for each neighborhood. */
@@ -58,7 +58,10 @@ final class SubscribeQueue {
                 }));
     }
 
-    /** A packet that replaces a subscription of the batch has to see that subscription, so it begins the next batch. */
+    /**
+     * Takes the packets of one batch. A packet that replaces a subscription of this batch begins the next batch,
+     * because the replaced subscription must exist first.
+     */
     private List<Request> takeBatch() {
         List<Request> batch = new ArrayList<>();
         Set<Subscription.Key> keys = new HashSet<>();

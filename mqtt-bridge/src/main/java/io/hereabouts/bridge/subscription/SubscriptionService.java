@@ -57,7 +57,7 @@ public final class SubscriptionService {
     private final RetainedSource retained;
     private final RegionChanges regions;
 
-    /** The clients whose last location is not stored, with the time at which it will be. */
+    /** The clients whose last location is not stored, each with the time at which it is to be stored. */
     private final Deadlines<String> unstoredLocations = new Deadlines<>();
 
     public SubscriptionService(

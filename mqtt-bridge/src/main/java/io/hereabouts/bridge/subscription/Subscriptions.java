@@ -49,7 +49,7 @@ public final class Subscriptions {
         void withdraw(Interest interest);
     }
 
-    /** A record, so that a client that asks repeatedly is registered only once. */
+    /** Wakes a client. Watchers are compared by value, so a client that asks repeatedly is registered only once. */
     private record Watcher(String client, Consumer<String> wake) implements Runnable {
         @Override
         public void run() {
@@ -315,7 +315,8 @@ public final class Subscriptions {
     /**
      * Returns whether each interest of the client is active, or refused by the resolver.
      *
-     * @param wake if the result is false, receives the client id when it is time to ask again. It must not call this class.
+     * @param wake if the result is false, receives the client id when it is time to ask again. It must not call this
+     *     class.
      */
     public boolean awaitSettled(String client, Consumer<String> wake) {
         return awaitSettled(
@@ -330,7 +331,9 @@ public final class Subscriptions {
         return last.isEmpty();
     }
 
-    /** Like {@link #awaitSettled}, but waits until the areas of all subscriptions are {@linkplain #isAreaKnown known}. */
+    /**
+     * Like {@link #awaitSettled}, but waits until the areas of all subscriptions are {@linkplain #isAreaKnown known}.
+     */
     public boolean awaitAreasKnown(String client, Consumer<String> wake) {
         return awaitSettled(table.ofClient(client).stream().flatMap(this::missingAreas), new Watcher(client, wake));
     }

@@ -38,7 +38,9 @@ public final class Wills {
         @Nullable
         ReportedLocation locationOf(String client);
 
-        /** Stores the session and then runs the task. Calls {@link Wills#suspend} first if another edge has claimed it. */
+        /**
+         * Stores the session and then runs the task. Calls {@link Wills#suspend} first if another edge has claimed it.
+         */
         void whenStored(String client, Runnable task);
 
         /** Reports that a will has been published or dropped, and is to be deleted from the stored session. */

@@ -261,7 +261,9 @@ class HandOverSimulationTest {
         return registry;
     }
 
-    /** Edges stay away long enough for adoptions. No edge freezes while it publishes a will: Kafka cannot fence that. */
+    /**
+     * Edges stay away long enough for adoptions. No edge freezes while it publishes a will: Kafka cannot fence that.
+     */
     private void disturbPresence(Faults faults) {
         int index = random.nextInt(edges.size());
         SimulatedEdge edge = edges.get(index);

@@ -45,8 +45,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of an edge: its real sessions, subscriptions and outboxes between simulated threads. Each thread is a queue of
- * which a step runs some tasks, so a crash can come between any two records, and any thread can fall behind.
+ * One run of an edge: its real sessions, subscriptions and outboxes between simulated threads. Each thread is a queue
+ * of which a step runs some tasks, so a crash can come between any two records, and any thread can fall behind.
  */
 final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
 

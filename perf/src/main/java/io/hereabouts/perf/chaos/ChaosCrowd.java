@@ -64,7 +64,7 @@ final class ChaosCrowd implements AutoCloseable {
     private final AtomicLong sessionsPresent = new AtomicLong();
     private final AtomicLong misdirected = new AtomicLong();
 
-    /** @param edges all on one host */
+    /** @param edges the addresses of the edges, which must all be on one host */
     ChaosCrowd(List<MqttAddress> edges, long seed) {
         this.edges = edges;
         this.random = new Random(seed);

@@ -38,8 +38,8 @@ final class ChaosTest {
     private static final Duration PRESENCE_TIMEOUT = Duration.ofMinutes(1);
 
     /**
-     * What was handed over in a commit interval of 1 s, with as much again because the machine may be slow. What is in flight to an
-     * edge or its clients is less.
+     * What was handed over in a commit interval of 1 s, with as much again because the machine may be slow. What is in
+     * flight to an edge or its clients is less.
      */
     private static final double IN_DOUBT_SECONDS = 2;
 

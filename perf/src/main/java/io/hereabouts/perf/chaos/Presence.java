@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 
 /**
  * Devices that report their presence in the usual way: each connects with Clean Start and a retained will {@code
- * offline}, and publishes a retained {@code online} after every CONNACK. A device that loses its connection reconnects to
- * the other edge at once, so its old will races with its new {@code online}. An observer on each edge checks the outcome.
- * For one thread.
+ * offline}, and publishes a retained {@code online} after every CONNACK. A device that loses its connection reconnects
+ * to the other edge at once, so its old will races with its new {@code online}. An observer on each edge checks the
+ * outcome. For one thread.
  */
 final class Presence implements AutoCloseable {
     private static final int DEVICES = 20;
@@ -98,7 +98,9 @@ final class Presence implements AutoCloseable {
         devices.addAll(more);
     }
 
-    /** Gives each device its behavior for the fault that is about to happen. The behaviors rotate from fault to fault. */
+    /**
+     * Gives each device its behavior for the fault that is about to happen. The behaviors rotate from fault to fault.
+     */
     void beforeFault() {
         int turn = faults++;
         for (Device device : devices) {

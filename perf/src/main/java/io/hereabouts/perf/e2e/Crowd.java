@@ -89,7 +89,9 @@ final class Crowd implements AutoCloseable {
                 number -> devices[number].subscribeAsync(topicFilters.apply(number), 1, userProperties));
     }
 
-    /** Makes the first device subscribe {@code count} times, with at most {@code window} unanswered SUBSCRIBE packets. */
+    /**
+     * Makes the first device subscribe {@code count} times, with at most {@code window} unanswered SUBSCRIBE packets.
+     */
     Timing subscribeFirst(int count, int window, String topicFilter, IntFunction<String[]> userProperties)
             throws IOException, InterruptedException {
         return run(count, window, number -> devices[0].subscribeAsync(topicFilter, 1, userProperties.apply(number)));

@@ -115,8 +115,8 @@ final class CrowdCases {
     }
 
     /**
-     * Creates sessions on a second edge, kills that edge, and resumes the sessions twice on the stack's edge. Both rates
-     * are therefore those of the same JVM.
+     * Creates sessions on a second edge, kills that edge, and resumes the sessions twice on the stack's edge. Both
+     * rates are therefore those of the same JVM.
      */
     void failover(int devices) throws IOException, MeasurementException, InterruptedException {
         Load.Plan plan = Load.Plan.toOne(devices, PUBLISHERS, 1, options.payload, /* subscribes= */ false);

@@ -280,8 +280,8 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * As {@link #atRate}, for a high rate from many connections. The entities publish in turn. All messages of an entity
-     * that are due in a tick share one write, because a system call costs far more than a packet.
+     * As {@link #atRate}, for a high rate from many connections. The entities publish in turn. All messages of an
+     * entity that are due in a tick share one write, because a system call costs far more than a packet.
      *
      * @param tick how long the publishing thread sleeps when it has caught up; this adds to the latency
      */

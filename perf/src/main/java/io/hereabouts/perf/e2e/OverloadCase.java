@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * other clients, the bystanders, publish at QoS 1 and a low rate. An instance runs once, on one thread.
  */
 final class OverloadCase {
-    /** Buffers are still filling during a shorter overload, so growth proves nothing there. */
+    /** The shortest overload in which heap and latency must level off. Before that, buffers are still filling. */
     static final int SUSTAINED_SECONDS = 300;
 
     private static final int BYSTANDERS = 10;

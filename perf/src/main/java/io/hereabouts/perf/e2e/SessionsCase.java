@@ -23,9 +23,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The case of {@link ConnectionsBenchmark} in which an edge starts in a cluster with many offline sessions. The sessions
- * are copies of the Kafka records of one real session, so this class does not depend on their schemas. The measured edge
- * owns the first sessions, and a stopped edge owns the others. An instance runs once, on one thread.
+ * The case of {@link ConnectionsBenchmark} in which an edge starts in a cluster with many offline sessions. The
+ * sessions are copies of the Kafka records of one real session, so this class does not depend on their schemas. The
+ * measured edge owns the first sessions, and a stopped edge owns the others. An instance runs once, on one thread.
  */
 final class SessionsCase {
     // Ids are replaced inside encoded records, so both edge ids have the same length, and so have all client ids.

@@ -147,7 +147,9 @@ final class StackFixture implements AutoCloseable {
         return edge;
     }
 
-    /** The stack's settings, on the Kafka that runs; those of the environment count for a stack that was there before. */
+    /**
+     * The stack's settings, on the Kafka that runs; those of the environment count for a stack that was there before.
+     */
     StackSettings settings() throws InvalidSettingsException {
         return Settings.load(Optional.empty(), settings, isExternal ? System.getenv() : Map.of());
     }
@@ -158,8 +160,8 @@ final class StackFixture implements AutoCloseable {
     }
 
     /**
-     * Waits until the edge accepts a neighborhood: it is refused while the stack, whose world may follow what was written
-     * to it later, does not know a reference.
+     * Waits until the edge accepts a neighborhood: it is refused while the stack, whose world may follow what was
+     * written to it later, does not know a reference.
      */
     void awaitAccepted(String clientId, String descriptor) throws MeasurementException, InterruptedException {
         long begin = System.nanoTime();

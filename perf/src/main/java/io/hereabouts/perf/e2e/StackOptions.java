@@ -11,8 +11,9 @@ import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
 /**
- * The options that choose the stack: a running one, or one that is started with its data in a temporary directory. Settings
- * in the environment apply to a running stack only, so that the result of a started one names all that it depends on.
+ * The options that choose the stack: a running one, or one that is started with its data in a temporary directory.
+ * Settings in the environment apply to a running stack only, so that the result of a started one names all that it
+ * depends on.
  */
 final class StackOptions implements Benchmark.Options {
     @Option(names = "--kafka", paramLabel = "HOST:PORT", description = "Kafka of a running stack; default: start one")

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Kafka nodes that are broker and controller, each a process, with ids from 0. In a cluster of several nodes, every
- * partition is on all of them, and {@code min.insync.replicas} is 2. Kafka's timeouts have their defaults. For one thread.
+ * partition is on all of them, and {@code min.insync.replicas} is 2. Kafka's timeouts have their defaults. For one
+ * thread.
  */
 public final class KafkaCluster implements AutoCloseable {
 
@@ -119,7 +120,7 @@ public final class KafkaCluster implements AutoCloseable {
         return "kafka-" + id;
     }
 
-    /** With these a process of Hereabouts uses it. */
+    /** The settings with which a Hereabouts process connects to this cluster. */
     public Map<String, String> stackSettings() {
         return Map.copyOf(stackSettings);
     }
@@ -129,7 +130,7 @@ public final class KafkaCluster implements AutoCloseable {
         return List.copyOf(brokers);
     }
 
-    /** A client that is closed with this. */
+    /** An admin client, which is closed together with this cluster. */
     public Admin admin() {
         return admin;
     }

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each measurement of a stack for real, at a scale where its time says nothing: what counts is that its invariants hold. */
+/**
+ * Each measurement of a stack for real, at a scale where its time says nothing: what counts is that its invariants
+ * hold.
+ */
 @Tag("perf")
 class BenchmarksIT {
 

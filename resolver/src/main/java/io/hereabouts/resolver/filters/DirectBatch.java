@@ -25,8 +25,8 @@ final class DirectBatch {
     }
 
     /**
-     * Adds a withdrawal. No edge waits for it, but the removal of an edge does: it deletes the Kafka topic of the
-     * edge's deliveries as soon as the routers have read {@code filters} to its end.
+     * Adds a withdrawal. A withdrawal needs a barrier although it gets no answer: the removal of an edge deletes the
+     * Kafka topic of the edge's deliveries as soon as the routers have read {@code filters} to its end.
      */
     void withdraw(InputOffset input) {
         withdrawals.add(input);

@@ -21,11 +21,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Edges join and leave at random and the world changes, while the owner is killed between any two writes, and what it had
- * in flight may still arrive after its successor has begun. After every step whatever was answered and not left is active
- * to a router that follows live, with every change that the owner had been told before it answered; in the end both views
- * of {@code filters} are what a resolution from scratch gives, every request has its answer, and every edge was notified of how
- * its neighborhoods are. Nobody new gets a neighborhood whose reference the owner knows to be gone.
+ * Edges join and leave at random and the world changes, while the owner is killed between any two writes, and what it
+ * had in flight may still arrive after its successor has begun. After every step whatever was answered and not left is
+ * active to a router that follows live, with every change that the owner had been told before it answered; in the end
+ * both views of {@code filters} are what a resolution from scratch gives, every request has its answer, and every edge
+ * was notified of how its neighborhoods are. Nobody new gets a neighborhood whose reference the owner knows to be gone.
  */
 class FilterRegistrySimulationTest {
 

@@ -79,8 +79,8 @@ public final class TopicReader implements AutoCloseable {
 
     /**
      * Returns a copy of a consumer's settings with which an idle reader fetches only every 3 s. Records still arrive at
-     * once. Use it for a reader that keeps its partitions and reads them in order: after the first poll, a seek or a new
-     * partition takes effect up to 3 s late.
+     * once. Use it for a reader that keeps its partitions and reads them in order: after the first poll, a seek or a
+     * new partition takes effect up to 3 s late.
      */
     public static Map<String, Object> longPolling(Map<String, Object> settings) {
         Map<String, Object> all = new HashMap<>(settings);
@@ -177,8 +177,8 @@ public final class TopicReader implements AutoCloseable {
     }
 
     /**
-     * Ends {@link #longPolling} for good, if the reader uses it. Kafka cannot cancel a fetch, so a new {@link #consumer}
-     * continues at the positions of the old one.
+     * Ends {@link #longPolling} permanently, if the reader uses it. Kafka cannot cancel a fetch, so a new
+     * {@link #consumer} continues at the positions of the old one.
      */
     public void stopLongPolling() {
         if (!isLongPolling) {

@@ -246,7 +246,8 @@ public final class StoredSessions {
     }
 
     /**
-     * Returns the last valid claim that has a cursor, even if a Clean Start follows. That claim holds the client's wills.
+     * Returns the last valid claim that has a cursor, even if a Clean Start follows. That claim holds the client's
+     * wills.
      *
      * @param before as for {@link #session}
      */
