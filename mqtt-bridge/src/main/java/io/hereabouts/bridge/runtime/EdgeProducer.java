@@ -1,10 +1,14 @@
 package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -28,12 +32,27 @@ public final class EdgeProducer implements AutoCloseable {
     private final KafkaProducer<byte[], byte[]> producer;
     private final KafkaHealth health;
     private final long bufferBytes;
+    private final boolean lingers;
+    private final LoneRecords loneRecords = new LoneRecords();
+
+    /** Ends the linger of lone records. It takes a thread, because Kafka's {@code flush} blocks. */
+    private final ExecutorService flusher;
 
     private EdgeProducer(Map<String, Object> settings, KafkaHealth health) {
         this.producer = new KafkaProducer<>(settings);
         this.bufferBytes = (Long) Objects.requireNonNull(
                 ProducerConfig.configDef().parse(settings).get(ProducerConfig.BUFFER_MEMORY_CONFIG));
         this.health = health;
+        this.lingers =
+                !String.valueOf(settings.get(ProducerConfig.LINGER_MS_CONFIG)).equals("0");
+        this.flusher = new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.MINUTES,
+                new ArrayBlockingQueue<>(1),
+                DaemonThreads.named(settings.get(ProducerConfig.CLIENT_ID_CONFIG) + "-flush"),
+                new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /**
@@ -104,8 +123,10 @@ public final class EdgeProducer implements AutoCloseable {
     /** Sends a record, and reports the outcome on a thread of the producer or on this one. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback says it all
     public void send(ProducerRecord<byte[], byte[]> record, Acknowledged done) {
+        boolean isLone = loneRecords.begin();
         try {
             producer.send(record, (metadata, failure) -> {
+                loneRecords.end();
                 if (failure == null) {
                     health.succeeded();
                 } else {
@@ -114,7 +135,11 @@ public final class EdgeProducer implements AutoCloseable {
                 done.acknowledged(metadata != null && metadata.hasOffset() ? metadata.offset() : -1, failure);
             });
         } catch (KafkaException | IllegalStateException e) {
+            loneRecords.end();
             done.acknowledged(-1, e);
+        }
+        if (isLone && lingers) {
+            flusher.execute(producer::flush);
         }
     }
 
@@ -150,6 +175,7 @@ public final class EdgeProducer implements AutoCloseable {
 
     @Override
     public void close() {
+        flusher.shutdown();
         producer.close(Duration.ofSeconds(5));
     }
 }

@@ -26,8 +26,9 @@ public record EdgeProducers(
     /**
      * How long a publication waits for others to share its request. A batch stays together on its way through the
      * router and back, so this one wait saves produce and fetch requests of both the edge and the router.
+     * {@link LoneRecords} do not wait.
      */
-    private static final int LINGER_MILLIS = 3;
+    private static final int LINGER_MILLIS = 10;
 
     /** @throws IllegalStateException if Kafka is unavailable */
     public static EdgeProducers open(EdgeLifecycle lifecycle, EdgeConfig config, Generations generations) {
