@@ -104,6 +104,14 @@ groups:
           summary: "{{ $labels.instance }} is {{ $value | humanize }} deliveries behind"
           description: Move clients to another edge.
 
+      - alert: HereaboutsPublishersPaused
+        expr: hereabouts_edge_publishers_paused > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} makes {{ $value | humanize }} publishers wait"
+          description: Clients publish more than can be stored and routed. Add capacity.
+
       - alert: HereaboutsHighLatency
         expr: |
           histogram_quantile(0.99,

@@ -11,6 +11,8 @@
   <!-- these warn about what an embedded stack does on purpose -->
   <logger name="org.apache.kafka" level="ERROR"/>
   <logger name="kafka" level="ERROR"/>
+  <!-- Warns about a timestamp that is only milliseconds ahead of the file system clock. -->
+  <logger name="LogFutureTimestampLogger" level="ERROR"/>
   <logger name="com.hivemq" level="ERROR"/>
   <!-- Reports whether a renewed TLS certificate could be loaded. -->
   <logger name="com.hivemq.security.ssl.SslContextStore" level="INFO"/>

@@ -9,6 +9,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.resolver.filters.FilterMetrics;
 import io.hereabouts.resolver.world.ChangeSet;
@@ -49,8 +50,9 @@ class StateRestoreIT extends ResolverFixture {
 
         launch(Duration.ofMinutes(1));
 
-        Interest plain = new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse("air/#"), edge.id);
-        assertThat(edge.answer(edge.send(plain, "")).getPositions()).hasSize(PARTITIONS);
+        Interest shared =
+                new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse("air/#"), new ShareName("g"), edge.id);
+        assertThat(edge.answer(edge.send(shared, "")).getPositions()).hasSize(PARTITIONS);
         world.unlocked.countDown();
         assertThat(edge.answer(edge.join(ZONE, "water/#")).getReasonCode()).isZero();
     }

@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
@@ -50,10 +52,20 @@ final class KafkaInterestFeed implements InterestFeed, AutoCloseable {
             positions.put(partition.partition(), reader.consumer().position(partition));
         }
         this.admin = Admin.create(config.kafka().base("hereabouts-router-interest-offsets"));
-        this.follower = new TopicFollower(reader, () -> {
-            List<ConsumerRecord<byte[], byte[]>> records = reader.poll();
-            records.forEach(this::apply);
-            advancePast(records);
+        this.follower = new TopicFollower(reader, new TopicFollower.Task() {
+            @Override
+            public void poll() {
+                List<ConsumerRecord<byte[], byte[]>> records = reader.poll();
+                records.forEach(KafkaInterestFeed.this::apply);
+                advancePast(records);
+            }
+
+            @Override
+            public void onError(RuntimeException error) {
+                if (error instanceof OffsetOutOfRangeException recreated) {
+                    forgetPositions(recreated.partitions());
+                }
+            }
         });
     }
 
@@ -96,6 +108,10 @@ final class KafkaInterestFeed implements InterestFeed, AutoCloseable {
         } catch (UndecodableException e) {
             LOG.debug("Skipping offset {} of {}-{}: {}", record.offset(), topic, record.partition(), e.getMessage());
         }
+    }
+
+    private synchronized void forgetPositions(Set<TopicPartition> recreated) {
+        recreated.forEach(partition -> positions.remove(partition.partition()));
     }
 
     private synchronized void advancePast(List<ConsumerRecord<byte[], byte[]>> records) {

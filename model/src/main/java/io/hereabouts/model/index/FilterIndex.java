@@ -202,7 +202,7 @@ public final class FilterIndex {
 
     private static void requireNotDirect(Interest interest) {
         if (interest.isDirect()) {
-            throw new IllegalArgumentException(interest + " is direct, and belongs into DirectInterests");
+            throw new IllegalArgumentException(interest + " is direct, and belongs in DirectInterests");
         }
     }
 

@@ -187,7 +187,7 @@ final class CatchUp {
      */
     private void prepare(Outbox outbox) {
         if (outbox.progress.cohort == null) {
-            if (!subscriptions.awaitAreasKnown(outbox.client, wake)) {
+            if (!subscriptions.areAreasKnownOrWatch(outbox.client, wake)) {
                 return;
             }
             follow(outbox);
@@ -197,7 +197,7 @@ final class CatchUp {
         }
         if (subscriptions.table().countOf(outbox.client) == 0) {
             passCut(outbox);
-        } else if (subscriptions.awaitSettled(outbox.client, wake)) {
+        } else if (subscriptions.areSettledOrWatch(outbox.client, wake)) {
             EdgeLoop.watch(logs.cut(outbox.progress.edge).thenAccept(cut -> {
                 if (resumeAt.containsKey(outbox)) {
                     Cohort cohort = Objects.requireNonNull(outbox.progress.cohort);

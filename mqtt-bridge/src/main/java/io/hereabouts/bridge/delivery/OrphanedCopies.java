@@ -34,6 +34,7 @@ public final class OrphanedCopies {
     /** The remaining shared copies of the first page, once that page is decoded. */
     private final Deque<Copy> decoded = new ArrayDeque<>();
 
+    private final List<Copy> unpaged = new ArrayList<>();
     private final List<NumberedPage> unstored = new ArrayList<>();
     private final List<Long> finished = new ArrayList<>();
     private long lastNumber;
@@ -48,18 +49,39 @@ public final class OrphanedCopies {
     void add(List<Page> added) {
         for (Page page : added) {
             if (page.hasSharedCopies()) {
-                pages.add(new NumberedPage(++lastNumber, page));
-                unstored.add(pages.getLast());
-                outboxes.queues.add(null, page.framed().length);
+                append(page);
             }
         }
         passNextBatch();
     }
 
+    /** Takes over one shared copy. */
+    void add(Copy copy) {
+        unpaged.add(copy);
+        if (unpaged.size() == CopyQueue.PAGE_SIZE) {
+            closePage();
+        }
+        passNextBatch();
+    }
+
+    private void closePage() {
+        if (!unpaged.isEmpty()) {
+            append(Page.of(unpaged));
+            unpaged.clear();
+        }
+    }
+
+    private void append(Page page) {
+        pages.add(new NumberedPage(++lastNumber, page));
+        unstored.add(pages.getLast());
+        outboxes.queues.add(null, page.framed().length);
+    }
+
     private void passNextBatch() {
-        if (passing || pages.isEmpty()) {
+        if (passing || (pages.isEmpty() && unpaged.isEmpty())) {
             return;
         }
+        closePage();
         passing = true;
         List<Copy> batch = new ArrayList<>();
         List<Long> emptiedPages = new ArrayList<>();
@@ -107,6 +129,7 @@ public final class OrphanedCopies {
 
     /** Returns the pages that were added since the last call, by their numbers, each as the queue of a session. */
     public Map<Long, StoredQueue> takeUnstored(EdgeId edge) {
+        closePage();
         Map<Long, StoredQueue> queues = new LinkedHashMap<>();
         for (NumberedPage each : unstored) {
             queues.put(

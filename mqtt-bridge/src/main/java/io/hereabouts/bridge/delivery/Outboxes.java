@@ -307,7 +307,7 @@ public final class Outboxes {
     void dropped(Copy copy, DropReason reason) {
         if (reason == DropReason.OUTSIDE_GEOFENCE && copy.recipient.group() != null) {
             // Another member may be inside the geofence.
-            orphans.add(List.of(Page.of(List.of(copy))));
+            orphans.add(copy);
         } else {
             dropped(copy.recipient.client(), copy.recipient.qos(), reason);
         }

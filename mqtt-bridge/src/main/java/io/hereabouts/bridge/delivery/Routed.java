@@ -6,6 +6,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -35,7 +36,9 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
     public static Optional<Routed> reread(
             TopicPartition log, ConsumerRecord<byte[], byte[]> record, LongPredicate wanted) {
         try {
-            if (record.value() != null && Framing.decode(record.value()) instanceof Delivery delivery) {
+            if (record.value() != null
+                    && Framing.schemaId(record.value()) == SchemaIds.DELIVERY
+                    && Framing.decode(record.value()) instanceof Delivery delivery) {
                 for (long handle : delivery.getHandles()) {
                     if (wanted.test(handle)) {
                         return Optional.of(of(log, record, delivery));

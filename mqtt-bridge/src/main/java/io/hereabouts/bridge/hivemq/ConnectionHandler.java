@@ -175,7 +175,7 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
                             Objects.requireNonNull(hivemq().getClientReceiveMaximum()),
                             clock));
             for (ChannelHandler handler : List.of(
-                    new SubscribeHandler(subscriptions, new ReadThrottle(channel, publisher)),
+                    new RequestOrderHandler(subscriptions, new ReadThrottle(channel, publisher)),
                     accepted.publishes(),
                     accepted.deliveries())) {
                 channel.pipeline().addBefore(ChannelHandlerNames.PLUGIN_INITIALIZER_HANDLER, null, handler);

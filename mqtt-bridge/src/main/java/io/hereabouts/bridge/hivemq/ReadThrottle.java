@@ -19,14 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadThrottle {
 
-    /** Reading pauses when the packets that wait for a SUBACK or UNSUBACK take this much memory. */
-    static final long MAX_HELD_BYTES = 1 << 20;
-
     /**
-     * Replaces {@link #MAX_HELD_BYTES} while a PUBLISH waits for its turn. This limit is lower, because all connections
-     * may wait at once.
+     * Reading pauses when the held packets take this much memory. The limit is low, because all connections may wait at
+     * once, and because the held packets of a closed connection bypass backpressure.
      */
-    private static final long MAX_WAITING_BYTES = 16 << 10;
+    static final long MAX_HELD_BYTES = 16 << 10;
 
     private static final int MIN_READ_BYTES = 64;
     private static final int FIRST_READ_BYTES = 2 << 10;
@@ -67,7 +64,7 @@ final class ReadThrottle {
      *
      * @param retry runs on the event loop when a PUBLISH that had to wait may be processed
      */
-    boolean admits(long bytes, Runnable retry) {
+    boolean tryAdmit(long bytes, Runnable retry) {
         if (!channel.isActive()) {
             return true;
         }
@@ -92,7 +89,7 @@ final class ReadThrottle {
         if (!awaitsTurn) {
             publisher.release();
         }
-        boolean pauses = heldBytes >= (awaitsTurn ? MAX_WAITING_BYTES : MAX_HELD_BYTES);
+        boolean pauses = heldBytes >= MAX_HELD_BYTES;
         channel.config().setAutoRead(!pauses);
         hasPausedSinceCheck |= pauses;
         if (pauses && nextCheck == null) {

@@ -26,7 +26,7 @@ public final class ClientLocations {
     /** Contains only the locations that are not older than {@link #maxAge}. */
     private final LocationIndex<String> index = new LocationIndex<>();
 
-    private final Deadlines<String> receipts = new Deadlines<>();
+    private final Deadlines<String> byReceivedAt = new Deadlines<>();
     private final Optional<Duration> maxAge;
 
     /** @param maxAge {@code edge.location-max-age} */
@@ -37,21 +37,21 @@ public final class ClientLocations {
     /** Sets the client's location; null clears it. */
     public void put(String client, @Nullable LastLocation next, long now) {
         last.compute(client, (same, before) -> next);
-        receipts.remove(client);
+        byReceivedAt.remove(client);
         if (next == null || !next.isFresh(maxAge, now)) {
             index.remove(client);
             return;
         }
         index.put(client, next.location());
         if (maxAge.isPresent()) {
-            receipts.put(client, next.receivedAt());
+            byReceivedAt.put(client, next.receivedAt());
         }
     }
 
     /** Returns the clients whose locations have become too old since the last call. */
     public List<String> expire(long now) {
         List<String> expired = new ArrayList<>();
-        maxAge.ifPresent(age -> receipts.takeDue(now - age.toMillis() - 1, expired::add));
+        maxAge.ifPresent(age -> byReceivedAt.takeDue(now - age.toMillis() - 1, expired::add));
         expired.forEach(index::remove);
         return expired;
     }

@@ -7,6 +7,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.Receipt;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,9 @@ public final class Backpressure {
 
     private static final long SKIP_BURST = 10;
 
+    /** How much all connections of a user may skip the queue with: about 8,000 small publications a second. */
+    private static final long MAX_SKIPPED_PER_TICK = 1L << 20;
+
     /**
      * The cost that is accepted in each tick even if the backlog is full: about 500 small publications a second. An
      * edge that is too busy to deliver that many skips ticks.
@@ -55,6 +59,9 @@ public final class Backpressure {
 
     /** The waiting publishers of each user. The first user has the next turn. */
     private final Map<String, Deque<Publisher>> waiting = new LinkedHashMap<>();
+
+    /** By user, the cost that has skipped the queue since the last tick. */
+    private final Map<String, Long> skipped = new HashMap<>();
 
     private long unstored;
 
@@ -138,12 +145,13 @@ public final class Backpressure {
 
     synchronized void tick() {
         backlog.tick(clock.getAsLong());
+        skipped.clear();
         minimum = Math.min(0, minimum) + MINIMUM_PER_TICK;
         giveTurns();
     }
 
     /** Whether the write buffer is too full even for connections that skip the queue. */
-    synchronized boolean isBufferFull() {
+    private boolean isBufferFull() {
         return unstored + reserved >= maxUnstored + maxUnstored / 2;
     }
 
@@ -214,10 +222,13 @@ public final class Backpressure {
         private boolean trySkipQueue(long cost) {
             long now = clock.getAsLong();
             long until = Math.max(skipsUsedUntil, now) + SKIP_INTERVAL_MILLIS * (1 + cost / COST_PER_TURN);
-            if (until > now + SKIP_BURST * SKIP_INTERVAL_MILLIS || isBufferFull()) {
+            if (until > now + SKIP_BURST * SKIP_INTERVAL_MILLIS
+                    || skipped.getOrDefault(user, 0L) >= MAX_SKIPPED_PER_TICK
+                    || isBufferFull()) {
                 return false;
             }
             skipsUsedUntil = until;
+            skipped.merge(user, cost, Long::sum);
             return true;
         }
 

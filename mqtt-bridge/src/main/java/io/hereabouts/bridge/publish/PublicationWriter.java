@@ -140,7 +140,10 @@ public final class PublicationWriter implements Publishing.Sink {
         Target to = begin();
         int partition = Partitions.partitionOf(keyBytes, to.generation.partitions());
         var record = new ProducerRecord<>(to.topic, partition, keyBytes, publication, headers);
-        backpressure.addToBuffer(keyBytes.length + publication.length, done);
+        // Writes of QoS 2 never time out. If they counted, one unavailable partition would pause all publishers.
+        if (sender.equals(producer)) {
+            backpressure.addToBuffer(keyBytes.length + publication.length, done);
+        }
         backpressure.addToBacklog(partition, publication.length).ifPresent(receipt -> record.headers()
                 .add(receipt.toHeader()));
         sender.send(record, (offset, failure) -> {

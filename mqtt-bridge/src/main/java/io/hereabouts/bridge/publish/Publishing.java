@@ -14,6 +14,7 @@ import io.hereabouts.schemas.record.Framing;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -45,6 +46,13 @@ public final class Publishing {
         CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
     }
 
+    /** The limit on QoS 2 publications that wait for Kafka. It equals the default size of the producer's buffer. */
+    private static final long MAX_QOS_2_BYTES = 32L << 20;
+
+    /** The estimated memory of a waiting publication, in addition to its encoded size. */
+    private static final int WAITING_BYTES = 512;
+
+    private final SharedBudget unstoredQos2 = new SharedBudget(MAX_QOS_2_BYTES);
     private final EdgeMetrics metrics;
     private final BooleanSupplier kafkaDown;
     private final Sink writer;
@@ -94,11 +102,11 @@ public final class Publishing {
     }
 
     /**
-     * Refuses a PUBLISH that cannot be stored now. While Kafka is down, a PUBLISH of QoS 2 is accepted as long as
-     * the write buffer has space, because it is retried until Kafka has it.
+     * Refuses a PUBLISH that cannot be stored now. A PUBLISH of QoS 2 is accepted while Kafka is down, because it is
+     * retried until Kafka has it.
      */
     public void checkAvailable(int qos) throws RefusedException {
-        if (isKafkaDown() && (qos < 2 || backpressure.isBufferFull())) {
+        if (qos < 2 && isKafkaDown()) {
             throw new RefusedException(Reason.KAFKA_DOWN, "Kafka does not answer, try again later");
         }
         Optional<String> full = writer.full();
@@ -199,10 +207,12 @@ public final class Publishing {
                                 : Publication.newBuilder(publication)
                                         .setPublicationId(id)
                                         .build()));
-        CompletableFuture<Void> stored = reservingRetained(user, key, publication, write);
-        // The publication takes memory before the sink has it, while the session is being stored.
-        backpressure.addToBuffer(Framing.encode(publication).length, stored);
-        return stored;
+        int bytes = Framing.encode(publication).length + WAITING_BYTES;
+        if (!unstoredQos2.tryAdd(user, bytes)) {
+            return CompletableFuture.failedFuture(new TimeoutException("the buffer for QoS 2 is full"));
+        }
+        return reservingRetained(user, key, publication, write)
+                .whenComplete((done, failure) -> unstoredQos2.add(user, -bytes));
     }
 
     /** Counts the final result of a {@link #write}. */

@@ -128,7 +128,7 @@ final class Connects {
             case CLAIMING, ACQUIRING, BEGINNING, RESUMING, ONLINE -> {}
             case EMPTY, OFFLINE -> takeSession(own, connection);
             case ACTIVATING -> {
-                if (!activating.contains(client) || subscriptions.awaitSettled(client, wake)) {
+                if (!activating.contains(client) || subscriptions.areSettledOrWatch(client, wake)) {
                     accept(own, connection);
                 }
             }

@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores an edge's sessions by group commit. A commit consists of the records of all changed sessions, followed by the
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionWriter {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SessionWriter.class);
     private static final long MAX_COMMIT_BYTES = 8L << 20;
 
     /** A lagging session is written again after this many deliveries, so that a restore has little to read. */
@@ -288,6 +291,8 @@ final class SessionWriter {
             if (cursor.length <= TopicCatalogue.MAX_SESSION_RECORD_BYTES) {
                 records.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CLAIM), claim));
                 records.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CURSOR), cursor));
+            } else {
+                LOG.warn("Cannot store a page of shared copies of {} bytes; a crash would lose them", cursor.length);
             }
         });
         entries.addAll(0, records);

@@ -248,8 +248,17 @@ final class Interests {
             waiters.forEach(w -> w.refused(reasonCode, reason));
             return;
         }
-        state.answers.put(generation, positions);
+        // Each retry of a direct interest gets a later barrier, which a lagging router might never reach in time.
+        state.answers.merge(
+                generation,
+                positions,
+                (earlier, later) ->
+                        state.interest.isDirect() && sumOfOffsets(earlier) < sumOfOffsets(later) ? earlier : later);
         activateIfApplied(state);
+    }
+
+    private static long sumOfOffsets(List<Position> positions) {
+        return positions.stream().mapToLong(Position::offset).sum();
     }
 
     /** Activates the interests that routers have now applied. Call it after {@link AppliedPositions} has advanced. */
@@ -373,7 +382,7 @@ final class Interests {
 
     private void activateIfApplied(State state) {
         state.answers.forEach((generation, positions) -> {
-            if (awaitApplied(state, generation, positions)) {
+            if (areAppliedOrWatch(state, generation, positions)) {
                 state.active.add(generation);
             }
         });
@@ -389,7 +398,7 @@ final class Interests {
     }
 
     /** Returns true if all positions are applied. Otherwise the interest waits for the first one that is not. */
-    private boolean awaitApplied(State state, int generation, List<Position> positions) {
+    private boolean areAppliedOrWatch(State state, int generation, List<Position> positions) {
         for (Position position : positions) {
             if (!applied.covers(generation, position.partition(), position.offset())) {
                 unapplied

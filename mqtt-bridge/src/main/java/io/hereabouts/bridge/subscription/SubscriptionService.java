@@ -120,7 +120,12 @@ public final class SubscriptionService {
             return CompletableFuture.allOf(active, sessions.store(client));
         }
         if (!unstoredLocations.contains(client)) {
-            unstoredLocations.put(client, loop.now() + LOCATION_STORE_MILLIS);
+            // The stored location must still be young enough when another edge restores it.
+            long halfAge = config.edgeSettings()
+                    .locationMaxAge()
+                    .map(age -> age.toMillis() / 2)
+                    .orElse(Long.MAX_VALUE);
+            unstoredLocations.put(client, loop.now() + Math.min(LOCATION_STORE_MILLIS, halfAge));
         }
         return active;
     }

@@ -318,13 +318,13 @@ public final class Subscriptions {
      * @param wake if the result is false, receives the client id when it is time to ask again. It must not call this
      *     class.
      */
-    public boolean awaitSettled(String client, Consumer<String> wake) {
-        return awaitSettled(
+    public boolean areSettledOrWatch(String client, Consumer<String> wake) {
+        return areSettledOrWatch(
                 table.ofClient(client).stream().map(each -> each.interest(edge)), new Watcher(client, wake));
     }
 
     /** Interests settle roughly in the order of their requests, so the last unsettled one is watched. */
-    private boolean awaitSettled(Stream<Interest> awaited, Watcher watcher) {
+    private boolean areSettledOrWatch(Stream<Interest> awaited, Watcher watcher) {
         Optional<Interest> last =
                 awaited.filter(each -> !interests.isSettled(each)).reduce((earlier, later) -> later);
         last.ifPresent(interest -> interests.whenSettled(interest, watcher));
@@ -332,10 +332,11 @@ public final class Subscriptions {
     }
 
     /**
-     * Like {@link #awaitSettled}, but waits until the areas of all subscriptions are {@linkplain #isAreaKnown known}.
+     * Like {@link #areSettledOrWatch}, but waits until the areas of all subscriptions are {@linkplain #isAreaKnown known}.
      */
-    public boolean awaitAreasKnown(String client, Consumer<String> wake) {
-        return awaitSettled(table.ofClient(client).stream().flatMap(this::missingAreas), new Watcher(client, wake));
+    public boolean areAreasKnownOrWatch(String client, Consumer<String> wake) {
+        return areSettledOrWatch(
+                table.ofClient(client).stream().flatMap(this::missingAreas), new Watcher(client, wake));
     }
 
     private Stream<Interest> missingAreas(Subscription subscription) {

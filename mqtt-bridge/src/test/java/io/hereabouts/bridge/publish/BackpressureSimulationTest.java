@@ -304,4 +304,17 @@ class BackpressureSimulationTest {
 
         assertThat(eventLoop).hasSize(1);
     }
+
+    @Test
+    void shouldBoundTheLatencyWhenOnlySlowDevicesCauseTheOverload() {
+        storedPerSecond = 100_000;
+        routedPerSecond = 15_000;
+        crowd(15_000, 2);
+        Device sensor = new Device(edge, "other", 1);
+
+        run(12);
+
+        assertThat(maxLatency).isLessThan(2_000);
+        assertThat(sensor.pauses).isZero();
+    }
 }

@@ -441,7 +441,7 @@ class SubscriptionsTest {
         for (long i = 1; i <= clients; i++) {
             subscriptions.restore(plain("c" + i, "t/" + i), 0);
             subscriptions.resolved(i, 1, ReasonCode.SUCCESS, "", Map.of(0, i, 1, i));
-            assertThat(subscriptions.awaitSettled("c" + i, woken::add)).isFalse();
+            assertThat(subscriptions.areSettledOrWatch("c" + i, woken::add)).isFalse();
         }
 
         for (long i = 1; i <= clients; i++) {
@@ -454,5 +454,17 @@ class SubscriptionsTest {
         }
 
         assertThat(subscriptions.applied.lookups).isLessThan(20L * clients);
+    }
+
+    @Test
+    void shouldNotWaitForTheBarrierOfARetry() {
+        begin(plain("c", "a"), 0);
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 20L));
+
+        subscriptions.applied(1, 0, 1, 10);
+        subscriptions.appliedMoved();
+
+        assertThat(log).endsWith("ready c");
     }
 }

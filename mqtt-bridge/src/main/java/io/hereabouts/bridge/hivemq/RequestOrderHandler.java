@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * receives its own message. Requests are also held behind a PUBLISH that the {@link ReadThrottle} delays.
  * PINGREQ and acknowledgements are not held. Confined to the connection's event loop.
  */
-final class SubscribeHandler extends ChannelInboundHandlerAdapter {
+final class RequestOrderHandler extends ChannelInboundHandlerAdapter {
 
     /** Further packets are held while the unanswered ones take this much memory before they are parsed. */
     private static final long MAX_UNANSWERED_BYTES = 512 << 10;
@@ -37,7 +37,7 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
     private long unansweredBytes;
     private Class<?> unansweredType = SUBSCRIBE.class;
 
-    SubscribeHandler(SubscribeIntake intake, ReadThrottle throttle) {
+    RequestOrderHandler(SubscribeIntake intake, ReadThrottle throttle) {
         this.intake = intake;
         this.throttle = throttle;
     }
@@ -91,15 +91,15 @@ final class SubscribeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void processHeld(ChannelHandlerContext ctx) {
-        while (!held.isEmpty() && mayProcess(held.element().packet()) && isAdmitted(ctx, held.element())) {
+        while (!held.isEmpty() && mayProcess(held.element().packet()) && tryAdmit(ctx, held.element())) {
             heldBytes -= held.element().bytes();
             process(ctx, held.remove().packet());
         }
         throttle.update(heldBytes);
     }
 
-    private boolean isAdmitted(ChannelHandlerContext ctx, Held next) {
-        return !(next.packet() instanceof PUBLISH) || throttle.admits(next.bytes(), () -> processHeld(ctx));
+    private boolean tryAdmit(ChannelHandlerContext ctx, Held next) {
+        return !(next.packet() instanceof PUBLISH) || throttle.tryAdmit(next.bytes(), () -> processHeld(ctx));
     }
 
     /** A client may close its socket without waiting for a SUBACK. Its messages and its DISCONNECT still count. */

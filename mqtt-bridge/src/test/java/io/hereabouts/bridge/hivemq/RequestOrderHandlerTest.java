@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class SubscribeHandlerTest {
+class RequestOrderHandlerTest {
 
     private final Deque<Runnable> answers = new ArrayDeque<>();
     private final Backpressure backpressure = new Backpressure(EdgeId.of("e"), "run", 32 << 20, () -> false, () -> 0);
@@ -51,7 +51,7 @@ class SubscribeHandlerTest {
 
     @BeforeEach
     void addHandler() {
-        channel.pipeline().addLast(new SubscribeHandler(intake, new ReadThrottle(channel, backpressure.open(null))));
+        channel.pipeline().addLast(new RequestOrderHandler(intake, new ReadThrottle(channel, backpressure.open(null))));
     }
 
     /** Fills the write buffer until the result is completed. */
