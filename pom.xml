@@ -482,7 +482,7 @@
       <properties>
         <it.excluded.tags>docker</it.excluded.tags>
         <it.timeout.seconds>7200</it.timeout.seconds>
-        <test.jvm.tuning/>
+        <test.jvm.tuning>-XX:MarkSweepDeadRatio=0</test.jvm.tuning>
         <it.jvm.tuning/>
       </properties>
       <build>
@@ -634,7 +634,7 @@
       <id>long</id>
       <properties>
         <it.excluded.tags>docker,release</it.excluded.tags>
-        <test.jvm.tuning/>
+        <test.jvm.tuning>-XX:MarkSweepDeadRatio=0</test.jvm.tuning>
         <it.jvm.tuning/>
         <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
