@@ -66,7 +66,8 @@ final class RateCases {
                 name + ", p50",
                 "ms",
                 rounds.stream().map(round -> round.millis(50)).toList());
-        stack.awaitIdle();
+        // The JIT compiler goes on working for a while after the load has ended.
+        TimeUnit.SECONDS.sleep(options.warmUp / 2);
         List<Double> idle = new ArrayList<>();
         for (int r = 0; r < options.rounds; r++) {
             DoubleSupplier cores = stack.coresFromNow();
