@@ -23,6 +23,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.EntityRecords;
@@ -434,6 +435,28 @@ class GeofenceIT {
     }
 
     @Test
+    void shouldStoreAFirstLocationAtOnceAndAMoveAtTheDisconnect() {
+        MqttTestClient van =
+                clients.add(MqttTestClient.create(stack.east.port(), "van").startSession(60));
+
+        move(van, PARIS);
+        move(van, FRANKFURT);
+        assertThat(storedLongitude("van")).isEqualTo(2.36);
+
+        van.disconnect();
+        await().until(() -> storedLongitude("van") == 8.66);
+    }
+
+    private double storedLongitude(String client) {
+        return StoredSessions.read(stack.kafka, stack.topics, client::equals)
+                .session(client, "")
+                .orElseThrow()
+                .cursor()
+                .getLocation()
+                .getLon();
+    }
+
+    @Test
     void shouldSendAFencedMessageOnlyToThoseInside() {
         MqttTestClient inside = subscriber("inside");
         MqttTestClient outside = subscriber("outside");
@@ -706,6 +729,14 @@ class GeofenceIT {
         car.subscribe(topic, QOS_1, "h-geofence", "AROUND (500)");
         publish("for Paris", "geofence", IN_PARIS);
         assertThat(next(sign)).isEqualTo("for Paris");
+
+        MqttTestClient bus = clients.add(MqttTestClient.builder(north.port(), "bus")
+                .credentials("car", "secret")
+                .build()
+                .startSession(60));
+        move(bus, PARIS);
+        move(bus, FRANKFURT);
+        await("the move is stored after half of the maximum age").until(() -> storedLongitude("bus") == 8.66);
 
         move(car, FRANKFURT);
         car.publish(topic, QOS_1, "own", "location", "kitchen", "h-location", FRANKFURT);

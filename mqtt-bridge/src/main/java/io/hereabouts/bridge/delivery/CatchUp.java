@@ -284,11 +284,14 @@ final class CatchUp {
                     .forEach(deliveries::add);
             next = Math.max(next, consumed.getAsLong());
         }
+        // Detection outside of the consumer visits all sessions with the event cross, so it is skipped if possible.
+        boolean detects = !deliveries.isEmpty()
+                && outboxes.fanOut.events.clients().stream().anyMatch(sessions::isCatchingUp);
         for (Routed routed : deliveries) {
             cohort = scan.moveTo(routed.ref().offset(), cohort);
             Delivery delivery = routed.delivery();
             if (cohort.routers.accept(delivery.getGeneration(), delivery.getPartition(), delivery.getOwner())) {
-                offer(routed, cohort.members);
+                offer(routed, cohort.members, detects);
             }
         }
         cohort = scan.moveTo(next, cohort);
@@ -301,14 +304,14 @@ final class CatchUp {
      * because the edge's consumer offers those. The exception is a session with events, which needs all deliveries in
      * one order: it gets QoS 0 here, unless its previous edge may have sent the copy.
      */
-    private void offer(Routed routed, Set<Outbox> readers) {
+    private void offer(Routed routed, Set<Outbox> readers, boolean detects) {
         long now = outboxes.clock.millis();
         List<Long> handles = routed.delivery().getHandles();
         Predicate<String> reads = client -> readers.contains(outboxes.of(client));
         Map<String, Boolean> accepted = new HashMap<>();
         Predicate<String> isNew = client -> accepted.computeIfAbsent(
                 client, first -> outboxOf(client).progress.accept(routed));
-        List<Detected> events = outboxes.fanOut.detect(handles, routed, reads.and(isNew));
+        List<Detected> events = detects ? outboxes.fanOut.detect(handles, routed, reads.and(isNew)) : List.of();
         for (Recipient recipient :
                 outboxes.fanOut.expand(handles, routed.message(), each -> reads.test(each.client()), events)) {
             Outbox outbox = outboxOf(recipient.client());
