@@ -49,6 +49,9 @@ final class InboundSubscriptions implements SubscribeIntake {
     /** Completes when the last SUBSCRIBE is parsed. One connection uses one parser at a time, which keeps the order. */
     private CompletableFuture<Void> parsed = CompletableFuture.completedFuture(null);
 
+    /** Completes when the last UNSUBSCRIBE is answered. Each answer waits for the previous one. */
+    private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
+
     InboundSubscriptions(
             Client client,
             Transport transport,
@@ -151,16 +154,19 @@ final class InboundSubscriptions implements SubscribeIntake {
         UserPropertyNames names = rules.names();
         Optional<String> misspelled = UserPropertySpelling.check(packet.properties(), names);
         if (misspelled.isPresent()) {
-            unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, List.of()), misspelled.get()));
+            answered = answered.thenRun(() ->
+                    unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, List.of()), misspelled.get())));
             return;
         }
         List<String> ids = Stream.of(names.neighborhoodId(), names.geofenceId())
                 .flatMap(name -> packet.properties().values(name).stream())
                 .toList();
-        var unused = subscriptions
+        answered = subscriptions
                 .unsubscribe(client.id(), client.connection(), filters, ids)
-                .thenAccept(
-                        removed -> unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, removed), "")));
+                .thenAcceptBoth(
+                        answered,
+                        (removed, previous) ->
+                                unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, removed), "")));
     }
 
     /** A topic filter that is named twice is found once, as if there were two packets (MQTT 5.0 §3.10.4). */

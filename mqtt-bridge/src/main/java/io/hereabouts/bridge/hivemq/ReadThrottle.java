@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.hivemq;
 
+import com.hivemq.bootstrap.ClientConnectionContext;
 import com.hivemq.mqtt.handler.KeepAliveDisconnectHandler;
 import com.hivemq.mqtt.message.PINGRESP;
 import io.hereabouts.bridge.publish.Backpressure;
@@ -8,6 +9,8 @@ import io.netty.channel.Channel;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies {@link Backpressure} to one connection. After the CONNACK, only this class pauses and resumes reading from
@@ -30,11 +33,15 @@ final class ReadThrottle {
     private static final int MAX_READ_BYTES = 8 << 10;
     private static final int MAX_CONSECUTIVE_READS = 8;
 
-    /** HiveMQ's timeout is 1.5 times the Keep Alive, so there are four checks in each Keep Alive. */
+    private static final Logger LOG = LoggerFactory.getLogger(ReadThrottle.class);
+    private static final int CHECKS_PER_KEEP_ALIVE = 4;
+
+    /** HiveMQ's timeout is 1.5 times the Keep Alive. */
     private static final int CHECKS_PER_TIMEOUT = 6;
 
     private final Channel channel;
     private final Backpressure.Publisher publisher;
+    private final long openedAtNanos = System.nanoTime();
     private boolean awaitsTurn;
     private boolean hasPausedSinceCheck;
     private @Nullable Future<?> nextCheck;
@@ -93,34 +100,46 @@ final class ReadThrottle {
         channel.config().setAutoRead(!pauses);
         hasPausedSinceCheck |= pauses;
         if (pauses && nextCheck == null) {
-            scheduleCheck(/* isLongPause= */ false);
+            scheduleCheck(0);
+        }
+    }
+
+    /** Logs that messages may be lost, if the connection was paused lately. Call it if no DISCONNECT has arrived. */
+    void connectionLost() {
+        if (nextCheck != null) {
+            LOG.warn(
+                    "The connection of client {} was lost under backpressure; its unread messages of QoS 0 are lost",
+                    ClientConnectionContext.of(channel).getClientId());
         }
     }
 
     /**
-     * Schedules the next extension of the Keep Alive. A short pause causes no PINGRESP. The client may have closed its
-     * socket after a burst, and a write would then reset the connection before all messages are read.
+     * Schedules the next extension of the Keep Alive. The first PINGRESP comes as late as possible. The client may have
+     * closed its socket after a burst, and a write would then reset the connection before all messages are read.
+     *
+     * @param earlierChecks the number of checks in this pause so far
      */
-    private void scheduleCheck(boolean isLongPause) {
+    private void scheduleCheck(int earlierChecks) {
         KeepAliveDisconnectHandler keepAlive = channel.pipeline().get(KeepAliveDisconnectHandler.class);
         if (keepAlive != null && channel.isActive()) {
+            long interval = keepAlive.getReaderIdleTimeNanos() / CHECKS_PER_TIMEOUT;
+            // A client sends its first PINGREQ only when its connection is as old as the Keep Alive.
+            long age = Math.max(earlierChecks, (System.nanoTime() - openedAtNanos) / interval);
+            boolean answers = earlierChecks > 0 && age >= CHECKS_PER_KEEP_ALIVE;
             nextCheck = channel.eventLoop()
-                    .schedule(
-                            () -> check(keepAlive, isLongPause),
-                            keepAlive.getReaderIdleTimeNanos() / CHECKS_PER_TIMEOUT,
-                            TimeUnit.NANOSECONDS);
+                    .schedule(() -> check(keepAlive, earlierChecks, answers), interval, TimeUnit.NANOSECONDS);
         }
     }
 
-    private void check(KeepAliveDisconnectHandler keepAlive, boolean isLongPause) {
+    private void check(KeepAliveDisconnectHandler keepAlive, int earlierChecks, boolean answers) {
         nextCheck = null;
         if (hasPausedSinceCheck && HiveMqInternals.isOpen(channel)) {
             hasPausedSinceCheck = !channel.config().isAutoRead();
             Fields.set(keepAlive, "lastReadTime", System.nanoTime());
-            if (isLongPause && channel.isWritable()) {
+            if (answers && channel.isWritable()) {
                 var unused = channel.writeAndFlush(new PINGRESP());
             }
-            scheduleCheck(/* isLongPause= */ true);
+            scheduleCheck(earlierChecks + 1);
         }
     }
 }

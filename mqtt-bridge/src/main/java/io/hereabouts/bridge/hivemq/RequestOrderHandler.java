@@ -33,6 +33,7 @@ final class RequestOrderHandler extends ChannelInboundHandlerAdapter {
     private final SubscribeIntake intake;
     private final ReadThrottle throttle;
     private final Deque<Held> held = new ArrayDeque<>(0);
+    private boolean hasDisconnect;
     private long heldBytes;
     private long unansweredBytes;
     private Class<?> unansweredType = SUBSCRIBE.class;
@@ -48,6 +49,7 @@ final class RequestOrderHandler extends ChannelInboundHandlerAdapter {
                 || packet instanceof SUBSCRIBE
                 || packet instanceof UNSUBSCRIBE
                 || packet instanceof DISCONNECT;
+        hasDisconnect |= packet instanceof DISCONNECT;
         if (keepsOrder) {
             held.add(new Held(packet, weigh(packet)));
             heldBytes += held.getLast().bytes();
@@ -107,6 +109,9 @@ final class RequestOrderHandler extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         unansweredBytes = 0;
         processHeld(ctx);
+        if (!hasDisconnect) {
+            throttle.connectionLost();
+        }
         ctx.fireChannelInactive();
     }
 

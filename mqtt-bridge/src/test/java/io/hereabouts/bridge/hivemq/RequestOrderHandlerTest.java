@@ -155,7 +155,9 @@ class RequestOrderHandlerTest {
         IntStream.range(0, 200).forEach(i -> channel.writeInbound(publish(QoS.AT_MOST_ONCE, 0)));
         assertThat(channel.config().isAutoRead()).isFalse();
 
-        assertThat(isExtendedWithinAQuarter(keepAlive)).isTrue();
+        for (int quarter = 0; quarter < 4; quarter++) {
+            assertThat(isExtendedWithinAQuarter(keepAlive)).isTrue();
+        }
         assertThat(channel.outboundMessages()).isEmpty();
         assertThat(isExtendedWithinAQuarter(keepAlive)).isTrue();
         assertThat(channel.outboundMessages()).singleElement().isInstanceOf(PINGRESP.class);
