@@ -38,8 +38,8 @@ final class Release {
             "io",
             "hereabouts",
             "bridge",
-            "hivemq",
-            "PublicationRecords.java");
+            "connection",
+            "PublicationReader.java");
 
     private static final Path IDS = Path.of("io", "hereabouts", "schemas", "record");
 
@@ -69,10 +69,8 @@ final class Release {
         Release release = new Release(Files.createDirectories(directory));
         List<Path> sources = new ArrayList<>(release.records());
         String maker = replace(
-                Files.readString(MAKER),
-                "                others,\n",
-                "                others,\n                \"there\",\n");
-        sources.add(release.source("PublicationRecords.java", maker));
+                Files.readString(MAKER), "forwardedProperties(message),", "forwardedProperties(message), \"there\",");
+        sources.add(release.source("PublicationReader.java", maker));
         release.compile(sources);
         return release;
     }
@@ -88,7 +86,7 @@ final class Release {
         resource("retired/1-publication.avsc", publication());
         String ids = replace(ids(), "PUBLICATION = BASE + 1;", "PUBLICATION = " + NEW_ID + ";");
         ids = replace(
-                ids, "RETIRED = read(Map.of());", "RETIRED = read(Map.of(BASE + 1, \"retired/1-publication.avsc\"));");
+                ids, "RETIRED = read(Map.of(", "RETIRED = read(Map.of(BASE + 1, \"retired/1-publication.avsc\", ");
         List<Path> sources = new ArrayList<>(List.of(source("SchemaIds.java", ids)));
         sources.addAll(recordClasses());
         return sources;

@@ -179,8 +179,8 @@ class ReplayMqttIT {
     }
 
     @Test
-    void shouldFailAtOnceWhenTheEdgeDisconnectsForWhatWouldComeAgain() throws Exception {
-        Mapping mapping = Mapping.parse(MAPPING.replace("{id} {at}", "{at}" + "y".repeat(1_100_000)));
+    void shouldFailAtOnceForAPublicationThatExceedsTheMaximumPacketSize() throws Exception {
+        Mapping mapping = Mapping.parse(MAPPING.replace("{id} {at}", "{at}" + "y".repeat(1_900_000)));
         Path file = Files.writeString(directory.resolve("large.csv"), "id,topic,at\ndetector/1,large,1\n");
         try (MqttPublicationSink sink =
                 MqttPublicationSink.open(edge(stack.mqttPort()), Mqtt5Client.builder(), UserPropertyNames.DEFAULT)) {
@@ -192,7 +192,8 @@ class ReplayMqttIT {
                             PaceClock.SYSTEM,
                             ReplayProgress.SILENT,
                             new SimpleMeterRegistry()));
-            assertThat(e).hasMessageContaining("has disconnected: 0x95 PACKET_TOO_LARGE: payload has 1100001 bytes");
+            assertThat(e)
+                    .hasMessageContainingAll("did not accept a publication about detector/1", "maximum packet size");
         }
     }
 

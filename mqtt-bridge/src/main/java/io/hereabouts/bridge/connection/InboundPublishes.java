@@ -67,7 +67,7 @@ final class InboundPublishes implements PublishIntake {
                     : publish(packetId, message);
         } catch (RefusedException e) {
             return refuse(packetId, message.qos(), e);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.error("Failed to process a PUBLISH from client {}", client.id(), e);
             return refuse(packetId, message.qos(), new RefusedException(Reason.BUG, "internal error"));
         }
