@@ -13,6 +13,8 @@
   <logger name="kafka" level="ERROR"/>
   <!-- Warns about a timestamp that is only milliseconds ahead of the file system clock. -->
   <logger name="LogFutureTimestampLogger" level="ERROR"/>
+  <!-- Warns when a consumer asks for the end offsets of partitions that it is about to read. -->
+  <logger name="org.apache.kafka.clients.consumer.internals.OffsetFetcherUtils" level="ERROR"/>
   <logger name="com.hivemq" level="ERROR"/>
   <!-- Reports whether a renewed TLS certificate could be loaded. -->
   <logger name="com.hivemq.security.ssl.SslContextStore" level="INFO"/>
