@@ -24,6 +24,7 @@
     <module>mqtt-bridge</module>
     <module>resolver</module>
     <module>streams-router</module>
+    <module>tracker</module>
     <module>replay</module>
     <module>connect</module>
     <module>overlay</module>
@@ -135,6 +136,7 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-resolver</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-tracker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-mqtt-bridge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-replay</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connect</artifactId><version>${project.version}</version></dependency>

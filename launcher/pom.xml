@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-tracker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-mqtt-bridge</artifactId>
     </dependency>
     <dependency>

@@ -28,6 +28,7 @@
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connect</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-replay</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-tracker</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-resolver</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-mqtt-bridge</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId></dependency>

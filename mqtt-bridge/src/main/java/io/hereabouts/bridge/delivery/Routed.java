@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.event.Fix;
+import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RerouteHeader;

@@ -2,12 +2,12 @@ package io.hereabouts.bridge.diagnostics;
 
 import io.hereabouts.bridge.delivery.MessageFences;
 import io.hereabouts.bridge.event.Events;
-import io.hereabouts.bridge.event.Fix;
 import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.event;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.topic.TopicFilter;
@@ -52,7 +53,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
     public record Preview(boolean hasEntered, boolean isLate, List<Event> events) {}
 
     private final Map<String, TrackLog> byClient = new HashMap<>();
-    private final TopicTree<TrackerGroup> byFilter = new TopicTree<>();
+    private final TopicTree<DetectorGroup> byFilter = new TopicTree<>();
     private final EdgeMetrics metrics;
     private final long maxBytes;
     private final Function<String, @Nullable String> userOf;
@@ -79,13 +80,13 @@ public final class Events implements SubscriptionTable.DetectionListener {
     @Override
     public void put(Subscription subscription, @Nullable Area area) {
         TrackLog log = byClient.computeIfAbsent(subscription.client(), client -> new TrackLog(client, catchingUp));
-        log.trackers
+        log.detectors
                 .computeIfAbsent(subscription.topicFilter(), filter -> {
-                    TrackerGroup group =
-                            byFilter.computeIfAbsent(filter, () -> new TrackerGroup(filter, this::account));
-                    Tracker tracker = new Tracker(log, group, this::account);
-                    group.trackers.add(tracker);
-                    return tracker;
+                    DetectorGroup group =
+                            byFilter.computeIfAbsent(filter, () -> new DetectorGroup(filter, this::account));
+                    Detector detector = new Detector(log, group, this::account);
+                    group.detectors.add(detector);
+                    return detector;
                 })
                 .put(subscription, area);
     }
@@ -94,18 +95,18 @@ public final class Events implements SubscriptionTable.DetectionListener {
     public void removed(Subscription subscription) {
         TopicFilter filter = subscription.topicFilter();
         TrackLog log = Objects.requireNonNull(byClient.get(subscription.client()));
-        Tracker tracker = Objects.requireNonNull(log.trackers.get(filter));
-        tracker.remove(subscription);
-        if (!tracker.fences.isEmpty()) {
+        Detector detector = Objects.requireNonNull(log.detectors.get(filter));
+        detector.remove(subscription);
+        if (!detector.fences.isEmpty()) {
             return;
         }
-        log.forget(tracker);
-        tracker.close();
-        if (tracker.group.trackers.isEmpty()) {
-            account(-tracker.group.fixes.bytes());
+        log.forget(detector);
+        detector.close();
+        if (detector.group.detectors.isEmpty()) {
+            account(-detector.group.fixes.bytes());
             byFilter.remove(filter);
         }
-        if (log.trackers.remove(filter, tracker) && log.trackers.isEmpty()) {
+        if (log.detectors.remove(filter, detector) && log.detectors.isEmpty()) {
             byClient.remove(subscription.client());
         }
     }
@@ -137,11 +138,12 @@ public final class Events implements SubscriptionTable.DetectionListener {
     public List<Detected> detect(
             String topic, List<Long> handles, Fix fix, boolean isForAll, BiConsumer<String, Runnable> sessions) {
         List<Detected> detected = new ArrayList<>();
-        BiConsumer<Tracker, Tracker.Offer> detection = (tracker, offer) -> sessions.accept(tracker.log.client, () -> {
-            if (!tracker.detect(offer, detected)) {
-                metrics.lateFix();
-            }
-        });
+        BiConsumer<Detector, Detector.Offer> detection =
+                (detector, offer) -> sessions.accept(detector.log.client, () -> {
+                    if (!detector.detect(offer, detected)) {
+                        metrics.lateFix();
+                    }
+                });
         byFilter.forEachMatching(topic, group -> {
             group.offer(fix, handles, isForAll, detection);
             evictIfFull();
@@ -182,8 +184,9 @@ public final class Events implements SubscriptionTable.DetectionListener {
         while (bytes > maxBytes - maxBytes / 20) {
             UserShare user = users.remove();
             Share share = user.sessions.remove();
-            Tracker tracker = Collections.max(share.log.trackers.values(), Comparator.comparingLong(Tracker::bytes));
-            for (int evicted = tracker.evict(); evicted > 0; evicted--) {
+            Detector detector =
+                    Collections.max(share.log.detectors.values(), Comparator.comparingLong(Detector::bytes));
+            for (int evicted = detector.evict(); evicted > 0; evicted--) {
                 metrics.trackEvicted();
             }
             Share rest = new Share(share.log, share.log.bytes());
@@ -196,7 +199,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
     /** Computes the events that a fix would cause for an active subscription to events, without applying the fix. */
     public Preview preview(Subscription subscription, Fix fix) {
         return log(subscription.client())
-                .map(log -> log.trackers.get(subscription.topicFilter()))
+                .map(log -> log.detectors.get(subscription.topicFilter()))
                 .orElseThrow()
                 .preview(subscription, fix);
     }

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.event;
 
+import io.hereabouts.model.event.LastFix;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +9,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last fix of each moving thing, kept once for all trackers of a {@link TrackerGroup}. Fixes are numbered in the
- * order of their deliveries, so that a tracker can ignore the fixes from before it existed. Confined to the edge loop.
+ * The last fix of each moving thing, kept once for all detectors of a {@link DetectorGroup}. Fixes are numbered in the
+ * order of their deliveries, so that a detector can ignore the fixes from before it existed. Confined to the edge loop.
  */
 final class SharedFixes {
 

@@ -1,9 +1,11 @@
 package io.hereabouts.bridge.event;
 
+import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.event.Visit;
 import java.util.List;
 
 /**
- * The state of one moving thing in one {@link Tracker}. Confined to the edge loop.
+ * The state of one moving thing in one {@link Detector}. Confined to the edge loop.
  */
 final class Track {
 
@@ -12,20 +14,20 @@ final class Track {
 
     private static final int VISIT_BYTES = 32;
 
-    final Tracker tracker;
+    final Detector detector;
     final String thing;
 
-    /** The last fix that the tracker has processed. Unless the track is followed, its group may have a newer one. */
+    /** The last fix that the detector has processed. Unless the track is followed, its group may have a newer one. */
     LastFix last;
 
     /** The current visits. The list is immutable, so that tracks can share it. */
     List<Visit<Fence>> visits;
 
-    /** Whether the tracker gets the next fix of the thing, wherever that fix is. */
+    /** Whether the detector gets the next fix of the thing, wherever that fix is. */
     boolean followed;
 
-    Track(Tracker tracker, String thing, LastFix last, List<Visit<Fence>> visits) {
-        this.tracker = tracker;
+    Track(Detector detector, String thing, LastFix last, List<Visit<Fence>> visits) {
+        this.detector = detector;
         this.thing = thing;
         this.last = last;
         this.visits = visits;

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.event;
 
+import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.event.Visit;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.StoredEvents;
@@ -43,7 +45,7 @@ final class TrackLog {
     private record Undo(long offset, Track before) {}
 
     final String client;
-    final Map<TopicFilter, Tracker> trackers = new HashMap<>(2);
+    final Map<TopicFilter, Detector> detectors = new HashMap<>(2);
 
     /** The number of the session's fences that detect {@code cross}. */
     int detectingCross;
@@ -108,8 +110,8 @@ final class TrackLog {
         return outdated;
     }
 
-    void forget(Tracker removed) {
-        undo.removeIf(each -> each.before.tracker == removed);
+    void forget(Detector removed) {
+        undo.removeIf(each -> each.before.detector == removed);
     }
 
     /** Makes the next {@link #encode} write all tracks, because the stored pages may contain deleted visits. */
@@ -118,13 +120,13 @@ final class TrackLog {
     }
 
     Events.Stored encode() {
-        trackers.values().forEach(Tracker::copySharedFixes);
+        detectors.values().forEach(Detector::copySharedFixes);
         Collection<Track> changed = recent;
         if (changed == null
                 || logged + changed.size()
                         > 2L
-                                * trackers.values().stream()
-                                        .mapToLong(Tracker::size)
+                                * detectors.values().stream()
+                                        .mapToLong(Detector::size)
                                         .sum()) {
             pages.clear();
             logged = 0;
@@ -163,15 +165,15 @@ final class TrackLog {
         if (from < undoFrom) {
             return null;
         }
-        trackers.values().forEach(Tracker::copySharedFixes);
-        Map<Map.Entry<Tracker, String>, Track> earlier = new HashMap<>();
-        undo.forEach(each -> earlier.putIfAbsent(Map.entry(each.before.tracker, each.before.thing), each.before));
-        Stream<Track> then = tracks().map(track -> earlier.getOrDefault(Map.entry(track.tracker, track.thing), track));
+        detectors.values().forEach(Detector::copySharedFixes);
+        Map<Map.Entry<Detector, String>, Track> earlier = new HashMap<>();
+        undo.forEach(each -> earlier.putIfAbsent(Map.entry(each.before.detector, each.before.thing), each.before));
+        Stream<Track> then = tracks().map(track -> earlier.getOrDefault(Map.entry(track.detector, track.thing), track));
         return new StoredEvents(0L, 0, ByteBuffer.wrap(page(then.iterator())));
     }
 
     private Stream<Track> tracks() {
-        return trackers.values().stream().flatMap(Tracker::tracks);
+        return detectors.values().stream().flatMap(Detector::tracks);
     }
 
     /** Encodes as many of the tracks as fit into one page. */
@@ -190,7 +192,7 @@ final class TrackLog {
                 }
             }
             stored.add(new StoredTrack(
-                    index.applyAsInt(track.tracker.group.topicFilter.value()),
+                    index.applyAsInt(track.detector.group.topicFilter.value()),
                     track.thing,
                     track.last.lon(),
                     track.last.lat(),
@@ -218,24 +220,24 @@ final class TrackLog {
 
     private void restore(TrackPage page) {
         for (StoredTrack stored : page.getTracks()) {
-            Tracker tracker = trackers.get(TopicFilter.parse(page.getNames().get(stored.getTopicFilter())));
-            if (tracker == null || !Location.isValid(stored.getLon(), stored.getLat())) {
+            Detector detector = detectors.get(TopicFilter.parse(page.getNames().get(stored.getTopicFilter())));
+            if (detector == null || !Location.isValid(stored.getLon(), stored.getLat())) {
                 continue;
             }
             List<Visit<Fence>> visits = new ArrayList<>();
             for (StoredVisit visit : stored.getVisits()) {
-                Fence fence = tracker.fences.get(page.getNames().get(visit.getSubscription()));
+                Fence fence = detector.fences.get(page.getNames().get(visit.getSubscription()));
                 if (fence != null) {
                     visits.add(new Visit<>(fence, visit.getMillis()));
                 }
             }
             var last = new LastFix(
                     stored.getLon(), stored.getLat(), stored.getTime(), stored.getTime() - stored.getAhead());
-            tracker.update(stored.getThing(), last, visits, /* isShared= */ false);
+            detector.update(stored.getThing(), last, visits, /* isShared= */ false);
         }
     }
 
     long bytes() {
-        return trackers.values().stream().mapToLong(Tracker::bytes).sum();
+        return detectors.values().stream().mapToLong(Detector::bytes).sum();
     }
 }

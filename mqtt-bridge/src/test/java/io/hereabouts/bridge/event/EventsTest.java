@@ -8,6 +8,7 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;

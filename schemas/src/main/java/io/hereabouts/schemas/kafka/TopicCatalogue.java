@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.TopicConfig;
  *
  * @param prefix begins every name, {@code hereabouts.} by default
  * @param generation of {@code publications} and {@code filters}
- * @param entityPartitions of {@code entities}; at least 1
+ * @param entityPartitions of {@code entities}, {@code state} and {@code events}; at least 1
  * @param replicationFactor at least 1
  * @param retention how long publications are kept; see {@link #deliveryRetention}
  */
@@ -121,6 +121,16 @@ public record TopicCatalogue(
         return prefix + "entities";
     }
 
+    /** The latest state of each entity, which trackers write in transactions. Read it with {@code read_committed}. */
+    public String state() {
+        return prefix + "state";
+    }
+
+    /** The events that trackers have decided, in transactions. Trackers forward them to {@link #publications}. */
+    public String events() {
+        return prefix + "events";
+    }
+
     /** Says which generations there are. */
     public String generations() {
         return prefix + "generations";
@@ -143,6 +153,16 @@ public record TopicCatalogue(
     /** The consumer group of the routers of this generation. */
     public String routerGroup() {
         return routerGroups() + generation.suffix();
+    }
+
+    /** The consumer group of the trackers of this generation, which is also their Kafka Streams application id. */
+    public String trackerGroup() {
+        return prefix + "tracker" + generation.suffix();
+    }
+
+    /** The consumer group that forwards {@link #events} to {@link #publications}. */
+    public String eventForwarderGroup() {
+        return prefix + "tracker-events";
     }
 
     /** What the names of the consumer groups of the sources of a user's Kafka topic begin with. */
@@ -184,6 +204,16 @@ public record TopicCatalogue(
                         retained(),
                         RETAINED_PARTITIONS,
                         compact(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, MAX_RETAINED_BYTES))),
+                new TopicSpec(
+                        state(),
+                        entityPartitions,
+                        // Kafka compacts only closed segments, and a console reads this topic when it starts.
+                        compact(Map.of(
+                                TopicConfig.SEGMENT_BYTES_CONFIG,
+                                "67108864",
+                                TopicConfig.SEGMENT_MS_CONFIG,
+                                "3600000"))),
+                new TopicSpec(events(), entityPartitions, delete(Map.of())),
                 new TopicSpec(edges(), 1, compact(Map.of())),
                 generationsTopic(),
                 new TopicSpec(

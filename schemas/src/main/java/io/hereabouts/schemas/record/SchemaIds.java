@@ -7,6 +7,7 @@ import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.avro.Entity;
+import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Envelope;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.FilterInterest;
@@ -77,6 +78,7 @@ public final class SchemaIds {
     public static final int STORED_ADMISSION = BASE + 26;
     public static final int SESSION_CURSOR = BASE + 27;
     public static final int BARRIER = BASE + 28;
+    public static final int ENTITY_STATE = BASE + 29;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -104,6 +106,7 @@ public final class SchemaIds {
             Map.entry(MEMBERS, Members.getClassSchema()),
             Map.entry(UPLOAD_WATERMARK, UploadWatermark.getClassSchema()),
             Map.entry(TRACK_PAGE, TrackPage.getClassSchema()),
+            Map.entry(ENTITY_STATE, EntityState.getClassSchema()),
             Map.entry(ENVELOPE, Envelope.getClassSchema()),
             Map.entry(STORED_ADMISSION, StoredAdmission.getClassSchema()));
 

@@ -1,6 +1,10 @@
 package io.hereabouts.bridge.event;
 
 import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.model.event.EventRule;
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.event.Visit;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.FenceIndex;
@@ -19,24 +23,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the state for the subscriptions to events that one session has on one topic filter, and applies the
- * {@link EventRule} to it. A tracker gets only the fixes that concern it. It looks up the fixes that it has skipped in
- * its {@link TrackerGroup}. Uses no I/O and no clock. Confined to the edge loop.
+ * {@link EventRule} to it. A detector gets only the fixes that concern it. It looks up the fixes that it has skipped in
+ * its {@link DetectorGroup}. Uses no I/O and no clock. Confined to the edge loop.
  */
-final class Tracker {
+final class Detector {
 
     /**
-     * A fix that concerns a tracker.
+     * A fix that concerns a detector.
      *
      * @param handles the handles in the delivery; fences with other handles are left unchanged
-     * @param near the tracker's fences that may cover the fix
+     * @param near the detector's fences that may cover the fix
      * @param shared the state that the group is about to record for the thing; null if it does not record the fix
      */
     record Offer(Fix fix, List<Long> handles, List<Fence> near, @Nullable LastFix shared) {}
 
     final TrackLog log;
-    final TrackerGroup group;
+    final DetectorGroup group;
 
-    /** The shared fixes up to this number are from before the tracker existed. */
+    /** The shared fixes up to this number are from before the detector existed. */
     final long since;
 
     /** The fences, by the name of their subscription. */
@@ -46,7 +50,7 @@ final class Tracker {
     private final Map<Long, Integer> handles = new HashMap<>(2);
 
     /**
-     * The fences that detect {@code cross}. The tracker needs its own index, because its last fix of a thing can differ
+     * The fences that detect {@code cross}. The detector needs its own index, because its last fix of a thing can differ
      * from the group's.
      */
     private final FenceIndex<Fence> withCross = new FenceIndex<>();
@@ -61,7 +65,7 @@ final class Tracker {
     private long trackBytes;
 
     /** @param memory receives each change of the memory of the tracks, in bytes */
-    Tracker(TrackLog log, TrackerGroup group, LongConsumer memory) {
+    Detector(TrackLog log, DetectorGroup group, LongConsumer memory) {
         this.log = log;
         this.group = group;
         this.memory = memory;
@@ -75,7 +79,7 @@ final class Tracker {
                 (name, before) -> before == null ? new Fence(this, subscription) : unlink(before));
         fence.subscription = subscription;
         fence.area = area;
-        fence.trackerEntry = area != null && fence.detects(Event.CROSS) ? withCross.add(area, fence) : null;
+        fence.detectorEntry = area != null && fence.detects(Event.CROSS) ? withCross.add(area, fence) : null;
         group.add(fence);
         count(fence, 1);
         log.areaChanged(!inside.isEmpty());
@@ -87,8 +91,8 @@ final class Tracker {
     }
 
     private Fence unlink(Fence fence) {
-        if (fence.trackerEntry != null) {
-            withCross.remove(fence.trackerEntry);
+        if (fence.detectorEntry != null) {
+            withCross.remove(fence.detectorEntry);
         }
         group.remove(fence);
         count(fence, -1);
@@ -104,7 +108,7 @@ final class Tracker {
         }
     }
 
-    /** Whether a delivery with these handles is for one of this tracker's fences. */
+    /** Whether a delivery with these handles is for one of this detector's fences. */
     boolean hasAnyHandle(List<Long> routed) {
         return !Collections.disjoint(handles.keySet(), routed);
     }
@@ -174,7 +178,7 @@ final class Tracker {
                 result.events().stream().map(EventRule.Occurrence::event).toList());
     }
 
-    /** Returns a copy of a thing's track that includes the fixes which this tracker has skipped. */
+    /** Returns a copy of a thing's track that includes the fixes which this detector has skipped. */
     private Track stateOf(String thing) {
         Track own = find(thing);
         LastFix last = own == null ? LastFix.NONE : own.last;
@@ -196,7 +200,7 @@ final class Tracker {
 
     /**
      * Prepares the tracks for being stored. A crossing can begin at any fix, and the shared fixes stay on this edge. A
-     * tracker that detects {@code cross} therefore copies the fixes that it has skipped since the last call.
+     * detector that detects {@code cross} therefore copies the fixes that it has skipped since the last call.
      */
     void copySharedFixes() {
         if (detectingCross > 0) {
@@ -267,7 +271,7 @@ final class Tracker {
     /** Leaves the group, after the last fence has been removed. */
     void close() {
         tracks().forEach(this::release);
-        group.trackers.remove(this);
+        group.detectors.remove(this);
     }
 
     private void release(Track track) {
@@ -289,13 +293,13 @@ final class Tracker {
         return inside.size() + outside.size();
     }
 
-    /** The estimated memory that is charged to this tracker, in bytes. */
+    /** The estimated memory that is charged to this detector, in bytes. */
     long bytes() {
         return trackBytes + (paysForSharedFixes() ? group.fixes.bytes() : 0);
     }
 
-    /** The oldest tracker of a group is charged for the shared fixes, because it is the only one that uses them all. */
+    /** The oldest detector of a group is charged for the shared fixes, because it is the only one that uses them all. */
     private boolean paysForSharedFixes() {
-        return group.trackers.iterator().next() == this;
+        return group.detectors.iterator().next() == this;
     }
 }

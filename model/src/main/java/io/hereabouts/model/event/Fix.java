@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.event;
+package io.hereabouts.model.event;
 
 import io.hereabouts.model.geofence.Location;
 

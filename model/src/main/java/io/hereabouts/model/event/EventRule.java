@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.event;
+package io.hereabouts.model.event;
 
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geofence.Area;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <F> the caller's type for a geofence
  */
-final class EventRule<F extends EventRule.Watched> {
+public final class EventRule<F extends EventRule.Watched> {
 
     /** A geofence, with the events that are wanted for it. */
-    interface Watched {
+    public interface Watched {
         /** The current area; null while it is unknown. An unknown area covers nothing. */
         @Nullable
         Area area();
@@ -37,10 +37,10 @@ final class EventRule<F extends EventRule.Watched> {
      *
      * @param covered whether the fix is inside the geofence
      */
-    record Occurrence<F>(F fence, Event event, boolean covered) {}
+    public record Occurrence<F>(F fence, Event event, boolean covered) {}
 
     /** The visits of a thing after a fix, and the events of that fix. */
-    record Result<F>(List<Visit<F>> visits, List<Occurrence<F>> events) {}
+    public record Result<F>(List<Visit<F>> visits, List<Occurrence<F>> events) {}
 
     private final Fix fix;
     private final WorkBudget budget = WorkBudget.forOneLocation();
@@ -59,7 +59,8 @@ final class EventRule<F extends EventRule.Watched> {
      *     meet the line from its {@linkplain LastFix#origin origin}; may contain duplicates
      * @throws TooComplexException if all tests together exceed the work for one location
      */
-    static <F extends Watched> Result<F> apply(LastFix last, List<Visit<F>> visits, Fix fix, List<F> candidates) {
+    public static <F extends Watched> Result<F> apply(
+            LastFix last, List<Visit<F>> visits, Fix fix, List<F> candidates) {
         EventRule<F> rule = new EventRule<>(fix);
         Set<F> decided = new HashSet<>();
         for (Visit<F> visit : visits) {

@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.event;
+package io.hereabouts.model.event;
 
 /**
  * A thing's stay in a geofence, from enter to exit. Immutable.
@@ -6,7 +6,7 @@ package io.hereabouts.bridge.event;
  * @param millis the time since the enter event, by the dates of the fixes; counted only while a dwell event is awaited,
  *     and {@link #DWELT} after that event
  */
-record Visit<F>(F fence, long millis) {
+public record Visit<F>(F fence, long millis) {
 
-    static final long DWELT = -1;
+    public static final long DWELT = -1;
 }

@@ -1,6 +1,5 @@
-package io.hereabouts.bridge.event;
+package io.hereabouts.model.event;
 
-import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.model.geofence.Location;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -14,28 +13,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param plausible the last time that was plausible
  */
-record LastFix(double lon, double lat, long time, long plausible) {
+public record LastFix(double lon, double lat, long time, long plausible) {
 
-    private static final long MAX_LEAP = LastLocation.MAX_LEAP_MILLIS;
+    private static final long MAX_LEAP = Duration.ofDays(1).toMillis();
     private static final long MAX_CROSSING = Duration.ofMinutes(5).toMillis();
     private static final long NEVER = Long.MIN_VALUE / 4;
 
     /** The state of a thing before its first fix. */
-    static final LastFix NONE = new LastFix(0, 0, NEVER, NEVER);
+    public static final LastFix NONE = new LastFix(0, 0, NEVER, NEVER);
 
     /** Whether a fix with the given time is late. */
-    boolean isNewerThan(long other) {
+    public boolean isNewerThan(long other) {
         return other < plausible || (other < time && time - other <= MAX_LEAP);
     }
 
     /** Returns the location before the fix; null if that location is too old to assume a straight line between them. */
-    @Nullable
-    Location origin(Fix fix) {
+    public @Nullable Location origin(Fix fix) {
         return isFollowedBy(fix, MAX_CROSSING) ? new Location(lon, lat) : null;
     }
 
     /** Returns the state after a fix that is not late. */
-    LastFix advance(Fix fix) {
+    public LastFix advance(Fix fix) {
         return new LastFix(
                 fix.location().lon(),
                 fix.location().lat(),
@@ -44,7 +42,7 @@ record LastFix(double lon, double lat, long time, long plausible) {
     }
 
     /** Returns the milliseconds that have certainly passed until a fix that is not late. */
-    long millisUntil(Fix fix) {
+    public long millisUntil(Fix fix) {
         if (isPlausible(fix) && plausibleBefore(fix) != NEVER) {
             return fix.time() - plausibleBefore(fix);
         }

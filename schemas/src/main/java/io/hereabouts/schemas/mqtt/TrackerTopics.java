@@ -1,0 +1,21 @@
+package io.hereabouts.schemas.mqtt;
+
+/**
+ * The MQTT topic names that belong to the tracker. They begin with {@code $}, so no client, replay or source can
+ * publish to them, and the topic filter {@code #} does not match them (MQTT 5, 4.7.2).
+ */
+public final class TrackerTopics {
+
+    /** The beginning of the topic name of every event, as in {@code $hereabouts/events/customers/enter/site/12}. */
+    public static final String EVENTS = "$hereabouts/events/";
+
+    /** The topic name of a publication that makes the tracker delete the state of the entity in the Kafka key. */
+    public static final String FORGET = "$hereabouts/forget";
+
+    private TrackerTopics() {}
+
+    /** Whether the topic name is that of one of the tracker's events. */
+    public static boolean isEvent(String topic) {
+        return topic.startsWith(EVENTS);
+    }
+}
