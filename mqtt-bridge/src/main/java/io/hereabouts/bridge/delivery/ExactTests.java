@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -11,6 +10,7 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;

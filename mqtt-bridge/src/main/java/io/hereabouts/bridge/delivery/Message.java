@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.model.entity.Utf16;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
@@ -9,6 +8,7 @@ import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;

@@ -2,7 +2,6 @@ package io.hereabouts.bridge.diagnostics;
 
 import io.hereabouts.bridge.delivery.MessageFences;
 import io.hereabouts.bridge.event.Events;
-import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -13,6 +12,7 @@ import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

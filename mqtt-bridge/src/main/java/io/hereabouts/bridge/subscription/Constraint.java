@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
@@ -10,6 +9,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.avro.NameKind;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.LinkedHashMap;

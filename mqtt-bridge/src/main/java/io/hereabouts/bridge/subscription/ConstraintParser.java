@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Geofence;
@@ -11,6 +10,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
@@ -8,6 +7,7 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;

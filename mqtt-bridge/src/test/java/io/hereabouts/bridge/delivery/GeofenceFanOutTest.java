@@ -2,7 +2,6 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.runtime.ClientAttributes;
@@ -26,6 +25,7 @@ import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

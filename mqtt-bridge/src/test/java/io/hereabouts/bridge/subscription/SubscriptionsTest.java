@@ -5,7 +5,6 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.shared;
 import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.filter.ContentFilter;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.model.geofence.Area;
@@ -13,6 +12,7 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;

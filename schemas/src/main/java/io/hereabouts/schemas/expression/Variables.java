@@ -1,4 +1,7 @@
-package io.hereabouts.bridge.filter;
+package io.hereabouts.schemas.expression;
+
+import static io.hereabouts.schemas.expression.Language.MAX_SIZE;
+import static io.hereabouts.schemas.expression.Language.MAX_VALUES;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -7,6 +10,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
+import dev.cel.common.types.CelType;
+import dev.cel.common.types.SimpleType;
 import dev.cel.common.values.NullValue;
 import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -20,11 +25,13 @@ import java.util.Optional;
 /** The variables of a {@link ContentFilter} for one message. Not thread-safe. */
 final class Variables implements CelVariableResolver {
 
-    private static final int MAX_SIZE = 64 << 10;
-    private static final int MAX_DEPTH = 64;
+    static final Map<String, CelType> TYPES = Map.of(
+            "topic", SimpleType.STRING,
+            "entity", SimpleType.STRING,
+            "properties", Language.STRING_MAP,
+            "payload", SimpleType.DYN);
 
-    /** CEL visits all elements of a list or map whenever an expression uses it, so many small values are expensive. */
-    private static final int MAX_VALUES = 8_192;
+    private static final int MAX_DEPTH = 64;
 
     private static final ObjectMapper JSON = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()

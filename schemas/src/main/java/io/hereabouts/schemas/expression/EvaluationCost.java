@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.filter;
+package io.hereabouts.schemas.expression;
 
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.ast.CelExpr;

@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.filter;
+package io.hereabouts.schemas.expression;
 
 import dev.cel.bundle.Cel;
 import dev.cel.bundle.CelBuilder;
@@ -13,6 +13,7 @@ import dev.cel.common.CelValidationException;
 import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableAst;
+import dev.cel.common.types.CelType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.parser.CelStandardMacro;
@@ -21,16 +22,27 @@ import dev.cel.runtime.CelFunctionBinding;
 import dev.cel.runtime.CelFunctionOverload;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelStandardFunctions;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.search.AbstractSearchProcessorFactory;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The part of CEL that a {@link ContentFilter} may use. Thread-safe. */
+/**
+ * The part of CEL that users may write, for one set of variables and one result type. It has no comprehensions and only
+ * small, constant regular expressions, so evaluation takes time in proportion to the size of the variables. Thread-safe.
+ */
 final class Language {
+
+    /** The longest expression, in characters. */
+    static final int MAX_LENGTH = 2_048;
+
+    /** The largest variable, in bytes or characters. An expression fails if it needs a larger variable. */
+    static final int MAX_SIZE = 64 << 10;
+
+    /** CEL visits all elements of a list or map whenever an expression uses it, so many small values are expensive. */
+    static final int MAX_VALUES = 8_192;
+
+    static final CelType STRING_MAP = MapType.create(SimpleType.STRING, SimpleType.STRING);
 
     private static final int MAX_DEPTH = 32;
     private static final int MAX_PATTERN_LENGTH = 256;
@@ -50,11 +62,17 @@ final class Language {
     /** The limit of {@link EvaluationCost#passes}. It allows the largest pattern beside many comparisons. */
     private static final int MAX_PASSES = 2 * MAX_INSTRUCTIONS;
 
-    /** Up to this length of the substring, the JDK's search is fast on any input. */
-    private static final int SHORT_SUBSTRING = 16;
+    /** About the time for one instruction of a regular expression and one character, which is the slowest step. */
+    private static final int NANOS_PER_STEP = 20;
 
     /** @param passes see {@link EvaluationCost#passes} */
-    record Compiled(CelRuntime.Program program, long passes) {}
+    record Compiled(CelRuntime.Program program, long passes) {
+
+        /** Estimates the most CPU time of an evaluation whose largest variable has {@code size} bytes. */
+        long worstCaseNanos(int size) {
+            return NANOS_PER_STEP * passes * size;
+        }
+    }
 
     private static final Pattern STRING = Pattern.compile("([\"'])(?:\\\\.|(?!\\1).)*+\\1");
 
@@ -76,15 +94,22 @@ final class Language {
             "_%_",
             (a, b) -> a % b);
 
-    private static final Cel CEL = environment();
+    private final String input;
+    private final Cel cel;
 
-    private Language() {}
+    /** @param input what the variables describe, for error messages, such as {@code a message} */
+    Language(String input, Map<String, CelType> variables, CelType resultType) {
+        CelBuilder builder = functions().setResultType(resultType);
+        variables.forEach(builder::addVar);
+        this.input = input;
+        this.cel = builder.build();
+    }
 
-    private static Cel environment() {
+    private static CelBuilder functions() {
         CelBuilder cel = CelFactory.plannerCelBuilder()
                 .setOptions(CelOptions.current()
                         .enableHeterogeneousNumericComparisons(true)
-                        .maxExpressionCodePointSize(ContentFilter.MAX_LENGTH)
+                        .maxExpressionCodePointSize(MAX_LENGTH)
                         .maxParseRecursionDepth(MAX_DEPTH)
                         .build())
                 .setStandardMacros(CelStandardMacro.HAS)
@@ -93,12 +118,7 @@ final class Language {
                         .build())
                 .addFunctionBindings(CelFunctionBinding.fromOverloads(
                         "contains",
-                        CelFunctionBinding.from("contains_string", String.class, String.class, Language::contains)))
-                .addVar("topic", SimpleType.STRING)
-                .addVar("entity", SimpleType.STRING)
-                .addVar("properties", MapType.create(SimpleType.STRING, SimpleType.STRING))
-                .addVar("payload", SimpleType.DYN)
-                .setResultType(SimpleType.BOOL);
+                        CelFunctionBinding.from("contains_string", String.class, String.class, Substrings::contains)));
         ARITHMETIC.forEach((operator, function) -> cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
                         operator,
                         CelOverloadDecl.newGlobalOverload(
@@ -117,24 +137,13 @@ final class Language {
                                 Long.class,
                                 Double.class,
                                 (a, b) -> function.apply(a.doubleValue(), b)))));
-        return cel.build();
+        return cel;
     }
 
-    /** Searches in linear time. {@link String#contains} can take the product of the two lengths. */
-    private static boolean contains(String text, String substring) {
-        if (substring.length() <= SHORT_SUBSTRING) {
-            return text.contains(substring);
-        }
-        var search =
-                AbstractSearchProcessorFactory.newKmpSearchProcessorFactory(substring.getBytes(StandardCharsets.UTF_8));
-        return Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8)).forEachByte(search.newSearchProcessor())
-                >= 0;
-    }
-
-    /** See {@link ContentFilter#compile}. */
-    static Compiled compile(String expression) {
-        if (expression.length() > ContentFilter.MAX_LENGTH) {
-            throw invalid(-1, "has " + expression.length() + " characters, the limit is " + ContentFilter.MAX_LENGTH);
+    /** @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column */
+    Compiled compile(String expression) {
+        if (expression.length() > MAX_LENGTH) {
+            throw invalid(-1, "has " + expression.length() + " characters, the limit is " + MAX_LENGTH);
         }
         // Comments are refused. Line breaks in a user property arrive as spaces, so a comment would swallow all
         // following lines.
@@ -145,7 +154,7 @@ final class Language {
             throw invalid(comment, "comments are not supported");
         }
         try {
-            CelAbstractSyntaxTree tree = CEL.compile(expression).getAst();
+            CelAbstractSyntaxTree tree = cel.compile(expression).getAst();
             callsOf("duration", tree).forEach(call -> literalArgument(call, tree.getSource()));
             Map<CelExpr.CelCall, Integer> instructionsOfCall = checkPatterns(tree);
             long passes = EvaluationCost.of(tree, call -> instructionsOfCall.getOrDefault(call, 1))
@@ -153,10 +162,10 @@ final class Language {
             if (passes > MAX_PASSES) {
                 throw invalid(
                         0,
-                        "the expression may read a message " + passes + " times, the limit is " + MAX_PASSES
+                        "the expression may read " + input + " " + passes + " times, the limit is " + MAX_PASSES
                                 + "; join fewer values with +, or use shorter patterns");
             }
-            return new Compiled(CEL.createProgram(tree), passes);
+            return new Compiled(cel.createProgram(tree), passes);
         } catch (CelValidationException e) {
             CelIssue first = e.getErrors().get(0);
             throw invalid(first.getSourceLocation().getColumn(), first.getMessage());

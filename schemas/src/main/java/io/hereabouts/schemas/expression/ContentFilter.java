@@ -1,8 +1,10 @@
-package io.hereabouts.bridge.filter;
+package io.hereabouts.schemas.expression;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelVariableResolver;
-import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.schemas.avro.UserProperty;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ContentFilter {
 
     /** The longest expression, in characters. */
-    public static final int MAX_LENGTH = 2_048;
+    public static final int MAX_LENGTH = Language.MAX_LENGTH;
 
     /** The result of evaluating an expression on a message. */
     public enum Verdict {
@@ -35,11 +37,13 @@ public final class ContentFilter {
     /** The fixed weight of a cache entry. Even the shortest expression compiles to nearly a kilobyte. */
     private static final int ENTRY_CHARACTERS = 200;
 
-    private static final LruCache<String, ContentFilter> CACHE =
-            new LruCache<>(CACHED_CHARACTERS, (text, filter) -> ENTRY_CHARACTERS + text.length());
+    private static final Cache<String, ContentFilter> CACHE = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(CACHED_CHARACTERS)
+            .weigher((String text, ContentFilter filter) -> ENTRY_CHARACTERS + text.length())
+            .build();
 
-    /** About the time for one instruction of a regular expression and one character, which is the slowest step. */
-    private static final int NANOS_PER_STEP = 20;
+    private static final Language LANGUAGE = new Language("a message", Variables.TYPES, SimpleType.BOOL);
 
     private final String expression;
     private final Language.Compiled compiled;
@@ -48,7 +52,7 @@ public final class ContentFilter {
     /** Compiles the expression without the cache; see {@link #compile}. */
     ContentFilter(String expression) {
         this.expression = expression;
-        this.compiled = Language.compile(expression);
+        this.compiled = LANGUAGE.compile(expression);
         this.readsPayload = expression.contains("payload");
     }
 
@@ -58,15 +62,10 @@ public final class ContentFilter {
      * @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column
      */
     public static ContentFilter compile(String expression) {
-        ContentFilter filter;
-        synchronized (CACHE) {
-            filter = CACHE.get(expression);
-        }
+        ContentFilter filter = CACHE.getIfPresent(expression);
         if (filter == null) {
             filter = new ContentFilter(expression);
-            synchronized (CACHE) {
-                CACHE.put(expression, filter);
-            }
+            CACHE.put(expression, filter);
         }
         return filter;
     }
@@ -133,7 +132,7 @@ public final class ContentFilter {
 
         /** An estimate of the most CPU time that {@link #test} can take, in nanoseconds. */
         public long worstCaseNanos(ContentFilter filter) {
-            return verdicts.containsKey(filter) ? 0 : NANOS_PER_STEP * filter.compiled.passes() * size();
+            return verdicts.containsKey(filter) ? 0 : filter.compiled.worstCaseNanos(size());
         }
 
         public Verdict test(ContentFilter filter) {

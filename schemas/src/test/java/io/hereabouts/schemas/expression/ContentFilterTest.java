@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.filter;
+package io.hereabouts.schemas.expression;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,0 +1,85 @@
+package io.hereabouts.schemas.expression;
+
+import dev.cel.common.types.SimpleType;
+import dev.cel.runtime.CelEvaluationException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Boolean CEL expression over an entity of the world model, such as {@code properties.tier == 'gold'}. The variables
+ * are {@code id}, a string, and {@code properties}, a map of strings. The language and its limits are those of a
+ * {@link ContentFilter}. Immutable and thread-safe; equal if the expressions are.
+ */
+public final class EntityFilter {
+
+    private static final Language LANGUAGE = new Language(
+            "an entity", Map.of("id", SimpleType.STRING, "properties", Language.STRING_MAP), SimpleType.BOOL);
+
+    private final String expression;
+    private final Language.Compiled compiled;
+
+    private EntityFilter(String expression) {
+        this.expression = expression;
+        this.compiled = LANGUAGE.compile(expression);
+    }
+
+    /**
+     * Compiles an expression, which takes about a millisecond.
+     *
+     * @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column
+     */
+    public static EntityFilter compile(String expression) {
+        return new EntityFilter(expression);
+    }
+
+    public String expression() {
+        return expression;
+    }
+
+    /**
+     * Tests an entity. The result is false if the evaluation fails, for example because a property is missing. It also
+     * fails if it needs {@code properties} and the entity has more than 8,192 of them, or more than 65,536 characters.
+     */
+    public boolean test(String id, Map<String, String> properties) {
+        Map<String, ?> variables =
+                size(properties) > Language.MAX_SIZE ? Map.of("id", id) : Map.of("id", id, "properties", properties);
+        try {
+            return compiled.program().eval(variables) instanceof Boolean holds && holds;
+        } catch (CelEvaluationException e) {
+            return false;
+        }
+    }
+
+    /** How often one {@link #test} may read the id or the properties of an entity, from 0 to 512. */
+    public long passes() {
+        return compiled.passes();
+    }
+
+    /** An estimate of the most CPU time that {@link #test} can take for this entity, in nanoseconds. */
+    public long worstCaseNanos(String id, Map<String, String> properties) {
+        return compiled.worstCaseNanos((int) Math.min(Language.MAX_SIZE, Math.max(id.length(), size(properties))));
+    }
+
+    private static long size(Map<String, String> properties) {
+        long characters = 0;
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            characters += property.getKey().length() + property.getValue().length();
+        }
+        return Math.max(characters, (long) properties.size() * (Language.MAX_SIZE / Language.MAX_VALUES));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof EntityFilter that && expression.equals(that.expression);
+    }
+
+    @Override
+    public int hashCode() {
+        return expression.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return expression;
+    }
+}
