@@ -5,6 +5,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,7 +17,7 @@ import java.util.stream.IntStream;
 final class Canonical {
 
     /** Cannot be part of a string, in which quotes are escaped. */
-    static final String MOVING = "\"moving\":true,";
+    static final String MOVING = "\"moving\":true";
 
     private static final int MAX_DIGITS = 40;
 
@@ -38,8 +39,8 @@ final class Canonical {
                         .toList(),
                 s.from().stream().distinct().sorted().toList(),
                 withoutCovered(s.categories()),
-                s.where().accept(NORMAL),
-                s.match(),
+                s.isSpatial() ? s.where().accept(NORMAL) : Condition.INTERSECTS,
+                s.isSpatial() ? s.match() : Quantifier.ANY,
                 s.moving());
     }
 
@@ -139,28 +140,30 @@ final class Canonical {
     }
 
     private static String text(Stage s) {
-        StringBuilder out = new StringBuilder("{");
+        StringJoiner members = new StringJoiner(",", "{", "}");
         if (!s.references().isEmpty()) {
-            out.append(s.references().stream()
+            members.add(s.references().stream()
                     .map(Canonical::reference)
-                    .collect(Collectors.joining(",", "\"references\":[", "],")));
+                    .collect(Collectors.joining(",", "\"references\":[", "]")));
         }
         if (!s.from().isEmpty()) {
-            out.append("\"from\":").append(numbers(s.from())).append(',');
+            members.add("\"from\":" + numbers(s.from()));
         }
         if (s.moving()) {
-            out.append(MOVING);
+            members.add(MOVING);
         }
         if (!s.categories().isEmpty()) {
-            out.append(s.categories().stream()
+            members.add(s.categories().stream()
                     .map(c -> quoted(c.path()))
-                    .collect(Collectors.joining(",", "\"categories\":[", "],")));
+                    .collect(Collectors.joining(",", "\"categories\":[", "]")));
         }
-        out.append("\"where\":").append(s.where().accept(TEXT));
+        if (s.isSpatial()) {
+            members.add("\"where\":" + s.where().accept(TEXT));
+        }
         if (s.match() != Quantifier.ANY) {
-            out.append(",\"match\":").append(quoted(s.match().word()));
+            members.add("\"match\":" + quoted(s.match().word()));
         }
-        return out.append('}').toString();
+        return members.toString();
     }
 
     private static String reference(Reference reference) {

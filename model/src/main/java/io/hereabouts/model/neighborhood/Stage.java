@@ -7,9 +7,10 @@ import java.util.List;
 
 /**
  * One step of a neighborhood: entities of {@code categories} for which {@code match} of the references satisfy
- * {@code where}, minus the references themselves. Immutable.
+ * {@code where}, minus the references themselves. A stage that is not {@linkplain #isSpatial spatial} selects all
+ * entities of its categories. Immutable.
  *
- * @param references references of its own; may be empty if {@code from} is not
+ * @param references references of its own
  * @param from indexes of earlier stages whose results are references too
  * @param categories several mean OR; at least one, unless it is moving
  * @param moving whether {@code where} tests the location of each publication in place of an entity's geometry
@@ -36,6 +37,11 @@ public record Stage(
             Condition where,
             Quantifier match) {
         this(references, from, categories, where, match, false);
+    }
+
+    /** Whether the stage has {@code references} or {@code from}. If not, {@code where} and {@code match} are unused. */
+    public boolean isSpatial() {
+        return !references.isEmpty() || !from.isEmpty();
     }
 
     /** The entities among its own references, in their order. */

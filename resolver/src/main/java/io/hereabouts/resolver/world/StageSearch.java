@@ -3,6 +3,7 @@ package io.hereabouts.resolver.world;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geometry.NearBoxes;
 import io.hereabouts.model.geometry.PreparedStage;
+import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Stage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,7 +28,9 @@ final class StageSearch {
     /** @param excluded the entities among the references */
     StageSearch(Stage stage, List<Geometry> references, Set<EntityId> excluded, Deadline deadline) {
         this.stage = stage;
-        this.prepared = new PreparedStage(stage.where(), stage.match(), references);
+        // every candidate is related to none of no references
+        this.prepared =
+                new PreparedStage(stage.where(), stage.isSpatial() ? stage.match() : Quantifier.NONE, references);
         this.excluded = excluded;
         this.deadline = deadline;
     }

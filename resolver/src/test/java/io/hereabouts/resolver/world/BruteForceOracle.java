@@ -68,7 +68,7 @@ final class BruteForceOracle {
         for (PhysicalEntity candidate : world.values()) {
             if (!named.contains(candidate.id())
                     && stage.categories().stream().anyMatch(candidate::isA)
-                    && quantified(stage, candidate.geometry(), references)) {
+                    && (!stage.isSpatial() || quantified(stage, candidate.geometry(), references))) {
                 found.add(candidate.id());
             }
         }

@@ -85,7 +85,9 @@ final class RandomWorlds {
             categories.add(Category.of(oneOf(WANTED)));
         }
         Quantifier match = random.nextInt(2) == 0 ? Quantifier.ANY : oneOf(List.of(Quantifier.values()));
-        return new Stage(references, from, categories, condition(3), match);
+        return random.nextInt(10) == 0
+                ? new Stage(List.of(), List.of(), categories, Condition.INTERSECTS, Quantifier.ANY)
+                : new Stage(references, from, categories, condition(3), match);
     }
 
     private Condition condition(int depth) {

@@ -244,6 +244,26 @@ public abstract class ResolutionContract extends WorldFixture {
     }
 
     @Test
+    void shouldSelectWholeCategoriesInAStageWithoutReferences() throws Exception {
+        smallTown();
+        put("bus", "bus", "GEOMETRYCOLLECTION EMPTY");
+
+        assertThat(resolve("""
+                {"stages": [{"categories": ["road", "bus"]}]}"""))
+                .containsExactly("bus", "edge", "inside", "through");
+        assertThat(
+                        resolve(
+                                """
+                {"stages": [{"categories": ["zone"]}, {"from": [0], "categories": ["kiosk"]}], "select": [1]}"""))
+                .containsExactly("border");
+        Resolution nothing =
+                world.resolve(PARSER.parse("""
+                {"stages": [{"categories": ["nothing"]}]}"""));
+        assertThat(nothing.selected()).isEmpty();
+        assertThat(nothing.worldVersion()).isEqualTo(world.version());
+    }
+
+    @Test
     void shouldTakeGeometryOfTheDescriptorAsReference() throws Exception {
         smallTown();
         assertThat(resolve(

@@ -132,7 +132,10 @@ final class Shrinker {
                     .filter(f -> moved[f] >= 0)
                     .map(f -> moved[f])
                     .toList();
-            boolean gone = i == removed || (from.isEmpty() && stage.references().isEmpty());
+            boolean gone = i == removed
+                    || (stage.isSpatial()
+                            && from.isEmpty()
+                            && stage.references().isEmpty());
             moved[i] = gone ? -1 : left.size();
             if (!gone) {
                 left.add(with(stage, stage.references(), from, stage.where()));

@@ -122,12 +122,17 @@ public final class DescriptorParser {
                         index,
                         "an earlier stage")
                 : List.of();
-        if (references.isEmpty() && from.isEmpty()) {
-            throw new InvalidDescriptorException(path, "expected 'references' or 'from', found neither");
-        }
         JsonNode moving = node.path("moving");
         if (node.has("moving") && !moving.isBoolean()) {
             throw new InvalidDescriptorException(path + ".moving", "expected true or false, found " + brief(moving));
+        }
+        if (references.isEmpty() && from.isEmpty()) {
+            for (String key : List.of("where", "match", "moving")) {
+                if (key.equals("moving") ? moving.booleanValue() : node.has(key)) {
+                    throw new InvalidDescriptorException(
+                            path + "." + key, "needs 'references' or 'from' to compare with, found neither");
+                }
+            }
         }
         List<Category> categories = new ArrayList<>();
         if (node.has("categories") || !moving.booleanValue()) {

@@ -27,7 +27,19 @@ record BadDescriptor(String json, String path, String problem, boolean schema) {
                 bySchema("{\"stages\":[]}", "$.stages", "at least 1"),
                 bySchema("{\"stages\":{}}", "$.stages", "expected a list"),
                 bySchema("{\"stages\":[1]}", "$.stages[0]", "expected an object, found 1"),
-                bySchema("{\"stages\":[{}]}", "$.stages[0]", "'references' or 'from', found neither"),
+                bySchema("{\"stages\":[{}]}", "$.stages[0].categories", "expected a list, found nothing"),
+                bySchema(
+                        "{\"stages\":[{\"categories\":[\"x\"],\"where\":{\"relation\":\"within\"}}]}",
+                        "$.stages[0].where",
+                        "needs 'references' or 'from'"),
+                bySchema(
+                        "{\"stages\":[{\"categories\":[\"x\"],\"match\":\"none\"}]}",
+                        "$.stages[0].match",
+                        "needs 'references' or 'from'"),
+                bySchema(
+                        "{\"stages\":[{\"categories\":[\"x\"],\"moving\":true}]}",
+                        "$.stages[0].moving",
+                        "needs 'references' or 'from'"),
                 bySchema(
                         "{\"stages\":[{\"references\":[\"a\"],\"categories\":[\"x\"]}],\"name\":1}",
                         "$",

@@ -18,7 +18,8 @@ final class RandomDescriptors {
         for (int i = 0; i < count; i++) {
             List<String> members = new ArrayList<>();
             boolean from = i > 0 && random.nextBoolean();
-            if (!from || random.nextBoolean()) {
+            boolean spatial = from || random.nextInt(5) > 0;
+            if (spatial && (!from || random.nextBoolean())) {
                 members.add("\"references\":" + list(random, 3, () -> reference(random)));
             }
             if (from) {
@@ -32,10 +33,10 @@ final class RandomDescriptors {
                             () -> rarely(random)
                                     ? pick(random, "\"x//y\"", "17", "null")
                                     : pick(random, "\"road\"", "\"road/major\"", "\"zone/a\"")));
-            if (random.nextBoolean()) {
+            if (spatial ? random.nextBoolean() : rarely(random)) {
                 members.add("\"where\":" + condition(random, 4));
             }
-            if (random.nextInt(4) == 0) {
+            if (spatial ? random.nextInt(4) == 0 : rarely(random)) {
                 members.add(
                         "\"match\":" + (rarely(random) ? "\"most\"" : pick(random, "\"any\"", "\"all\"", "\"none\"")));
             }

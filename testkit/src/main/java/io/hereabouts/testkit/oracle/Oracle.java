@@ -169,7 +169,9 @@ public final class Oracle {
             String id = candidate.id().value();
             if (!referenceIds.contains(id)
                     && isOneOf(candidate, stage.categories())
-                    && (stage.moving() || holds(stage.match(), stage.where(), candidate.geometry(), references))) {
+                    && (stage.moving()
+                            || !stage.isSpatial()
+                            || holds(stage.match(), stage.where(), candidate.geometry(), references))) {
                 result.add(id);
             }
         }
