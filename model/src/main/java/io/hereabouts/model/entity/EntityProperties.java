@@ -6,9 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is known of a physical entity besides its geometry and categories, such as its name: texts by property name. No
- * neighborhood depends on them, so the entity is not refused for a property that cannot be kept; the property is left
- * out. That happens to:
+ * What is known of a physical entity besides its geometry and categories, such as its name: texts by property name. An
+ * entity is not refused for a property that cannot be kept; the property is left out. That happens to:
  *
  * <ul>
  *   <li>an empty name or value;

@@ -12,7 +12,7 @@ import org.locationtech.jts.geom.GeometryFactory;
  * @param id unique in the world
  * @param geometry valid and not empty, which imports check; or {@link #NO_GEOMETRY}
  * @param categories at least one, sorted
- * @param properties what else is known of it; no neighborhood depends on them
+ * @param properties what else is known of the entity, such as its name
  */
 public record PhysicalEntity(
         EntityId id, Geometry geometry, SortedSet<Category> categories, EntityProperties properties) {

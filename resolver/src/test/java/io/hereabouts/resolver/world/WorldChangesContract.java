@@ -133,14 +133,16 @@ public abstract class WorldChangesContract {
     }
 
     @Test
-    void shouldTouchNothingByOtherProperties() throws Exception {
+    void shouldTouchAnEntityOnlyWhenItsPropertiesDiffer() throws Exception {
         try (WorldModel world = newWorld()) {
             PhysicalEntity entity = point("m", "road/a", 10);
             PhysicalEntity named = entity.with(new EntityProperties(Map.of("name", "Allee")));
             world.apply(ChangeSet.upsert(List.of(entity)));
             world.apply(ChangeSet.upsert(List.of(named)));
+            world.apply(ChangeSet.upsert(List.of(named)));
 
-            assertThat(changes(world, 1)).extracting(WorldChange::size).containsExactly(0);
+            assertThat(changes(world, 1)).extracting(WorldChange::size).containsExactly(1, 0);
+            assertThat(touches(changes(world, 1).get(0), "road", 10)).isTrue();
             assertThat(world.entity(entity.id()).map(PhysicalEntity::properties))
                     .contains(named.properties());
         }

@@ -124,8 +124,7 @@ public final class InMemoryWorld implements WorldModel {
         List<WorldChange.Touched> touched = new ArrayList<>(changes.size());
         changes.upserts().forEach((id, now) -> {
             PhysicalEntity old = before.entity(id);
-            // no neighborhood depends on properties
-            if (old == null || !now.with(old.properties()).equals(old)) {
+            if (!now.equals(old)) {
                 touched.add(WorldChange.Touched.between(id, old, now));
             }
         });

@@ -89,7 +89,7 @@ final class ForeignSqlIT extends PostgisWorldFixture {
         database.sql(INSERT + point("a", 10, "road/a"));
         database.sql("UPDATE hereabouts.entity SET properties = '{\"lanes\": 2, \"parts\": {\"x\": 1}}'");
 
-        assertThat(only(1).size()).as("entities touched").isZero();
+        assertThat(only(1).size()).as("entities touched").isOne();
         assertThat(versions()).isEqualTo("a 2");
         assertThat(world.entity(EntityId.of("a")).orElseThrow().properties().values())
                 .isEqualTo(Map.of("lanes", "2"));

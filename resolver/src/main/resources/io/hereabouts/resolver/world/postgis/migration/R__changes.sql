@@ -118,8 +118,8 @@ BEGIN
 END
 $$;
 
--- After a statement on hereabouts.entity: refuses what breaks the rules and logs the rest. Rows whose geometry and
--- categories are what they were are not touched.
+-- After a statement on hereabouts.entity: refuses what breaks the rules and logs the rest. A row is not touched if its
+-- geometry, categories and properties are unchanged.
 CREATE OR REPLACE FUNCTION hereabouts.log_change() RETURNS trigger
     LANGUAGE plpgsql SECURITY DEFINER SET search_path FROM CURRENT SET jit = off AS $$
 DECLARE
@@ -150,7 +150,7 @@ BEGIN
         INSERT INTO hereabouts.touched
         SELECT own, coalesce(o.id, n.id), o.categories, o.geom::box, n.categories, n.geom::box
         FROM old_rows o FULL JOIN new_rows n ON o.id = n.id
-        WHERE o.geom IS DISTINCT FROM n.geom OR o.categories IS DISTINCT FROM n.categories LIMIT most + 1;
+        WHERE (o.geom, o.categories, o.properties) IS DISTINCT FROM (n.geom, n.categories, n.properties) LIMIT most + 1;
     ELSIF TG_OP = 'DELETE' THEN
         INSERT INTO hereabouts.touched
         SELECT own, id, categories, geom::box, NULL, NULL FROM old_rows LIMIT most + 1;
