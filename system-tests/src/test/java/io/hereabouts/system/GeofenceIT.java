@@ -186,7 +186,8 @@ class GeofenceIT {
         car.publish(topic, MqttQos.EXACTLY_ONCE, "2");
         car.publish(topic, QOS_1, "3", "location", FRANKFURT);
         car.publish(topic, QOS_1, "4");
-        move(car, "{\"_type\":\"location\",\"lon\":2.36,\"lat\":48.88,\"tst\":1}");
+        long anHourAgo = System.currentTimeMillis() / 1_000 - 3_600;
+        move(car, "{\"_type\":\"location\",\"lon\":2.36,\"lat\":48.88,\"tst\":" + anHourAgo + "}");
         car.publish(topic, QOS_1, "5");
         move(car, "geo:48.88,2.36");
         car.publish(topic, QOS_1, "6");

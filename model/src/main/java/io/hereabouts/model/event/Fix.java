@@ -7,8 +7,10 @@ import io.hereabouts.model.geofence.Location;
  *
  * @param thing the entity id or, without an entity, U+0000 followed by the publisher's client id
  * @param accuracy the accuracy in metres; 0 if it is unknown
- * @param time when the thing was at the location
- * @param arrival when the publication was stored
- * @param offset the offset of the delivery
+ * @param time when the thing was at the location, as the publication reports it; see {@link FixOrder}
+ * @param arrival when an edge received the publication or, for a replay or a source, when Kafka stored it
+ * @param isLive true if the publication came over MQTT, false if it is from a replay or a source
+ * @param offset the offset of the Kafka record
  */
-public record Fix(String thing, Location location, double accuracy, long time, long arrival, long offset) {}
+public record Fix(
+        String thing, Location location, double accuracy, long time, long arrival, boolean isLive, long offset) {}

@@ -5,6 +5,7 @@ import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Fixes;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -47,7 +48,7 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Str
                 redacted ? null : whole.getResponseTopic(),
                 redacted ? null : whole.getCorrelationData(),
                 redacted
-                        ? List.of(new UserProperty(properties.eventTime(), Timestamps.format(message.time())))
+                        ? List.of(new UserProperty(properties.eventTime(), Timestamps.format(Fixes.timeOf(whole))))
                         : whole.getUserProperties(),
                 redacted ? ByteBuffer.allocate(0) : whole.getPayload());
         return new Message(

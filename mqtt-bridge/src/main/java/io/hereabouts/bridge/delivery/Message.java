@@ -97,12 +97,6 @@ public record Message(
         return hasEntity() || location != null || geofence != null;
     }
 
-    /** The time of the message's location, or else its event time, in milliseconds since 1970. */
-    long time() {
-        LonLat at = publication.getLocation();
-        return at == null || at.getTime() == null ? publication.getEventTime() : at.getTime();
-    }
-
     /** Returns an equal message that is delivered with the user property {@code event-time}. */
     Message withEventTime(UserPropertyNames names) {
         return new Message(key, EventTimeProperty.ensured(publication, names), hops, location, geofence);

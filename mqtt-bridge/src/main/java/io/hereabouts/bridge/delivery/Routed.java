@@ -5,6 +5,7 @@ import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.record.Fixes;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -54,13 +55,8 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
     /** The message as input for event detection. The message must have a location. */
     Fix fix() {
         Publication publication = message.publication();
-        return new Fix(
-                message.hasEntity() ? message.key() : "\0" + publication.getPublisher(),
-                Objects.requireNonNull(message.location()),
-                publication.getLocation().getAccuracy(),
-                message.time(),
-                ref.appendedAt(),
-                ref.offset());
+        String thing = message.hasEntity() ? message.key() : "\0" + publication.getPublisher();
+        return Objects.requireNonNull(Fixes.of(thing, publication, ref.appendedAt(), ref.offset()));
     }
 
     /** The position of the publication in the Kafka topic {@code publications}. */

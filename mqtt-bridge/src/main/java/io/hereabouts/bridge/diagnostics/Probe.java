@@ -85,7 +85,8 @@ record Probe(
             // A location outside the area can still cause an event, such as an exit, so only the events decide.
             steps.replaceAll(step -> new Explanation.Step(true, step.text()));
             steps.add(causes(
-                    events.preview(subscription, new Fix(entity, location, 0, time, time, 0)), constraint.detection()));
+                    events.preview(subscription, new Fix(entity, location, 0, time, time, /* isLive= */ true, 0)),
+                    constraint.detection()));
         }
         if (geofence != null) {
             boolean inside = table.locations().isInside(subscription.client(), geofence);

@@ -122,7 +122,7 @@ final class Detector {
     boolean detect(Offer offer, List<Detected> out) {
         Fix fix = offer.fix();
         Track before = stateOf(fix.thing());
-        if (before.last.isNewerThan(fix.time())) {
+        if (before.last.isNewerThan(fix)) {
             return false;
         }
         LastFix next = before.last.advance(fix);
@@ -168,7 +168,7 @@ final class Detector {
         Track state = stateOf(fix.thing());
         List<Visit<Fence>> visits =
                 state.visits.stream().filter(visit -> visit.fence() == fence).toList();
-        if (state.last.isNewerThan(fix.time())) {
+        if (state.last.isNewerThan(fix)) {
             return new Events.Preview(!visits.isEmpty(), true, List.of());
         }
         EventRule.Result<Fence> result = EventRule.apply(state.last, visits, fix, List.of(fence));
@@ -192,7 +192,7 @@ final class Detector {
 
     /** Whether a shared fix was for this session, and replaces the last fix of its own track. */
     private boolean supersedes(SharedFixes.Entry shared, @Nullable Track own) {
-        return (own == null || !(own.followed || own.last.isNewerThan(shared.last.time())))
+        return (own == null || !(own.followed || own.last.time() > shared.last.time()))
                 && shared.number > since
                 && hasAnyHandle(shared.handles)
                 && !log.isCatchingUp();

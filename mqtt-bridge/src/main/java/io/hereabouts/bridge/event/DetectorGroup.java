@@ -108,7 +108,7 @@ final class DetectorGroup {
         }
         SharedFixes.Entry known = fixes.get(fix.thing());
         LastFix before = known == null ? LastFix.NONE : known.last;
-        LastFix shared = isForAll && !before.isNewerThan(fix.time()) ? before.advance(fix) : null;
+        LastFix shared = isForAll && !before.isNewerThan(fix) ? before.advance(fix) : null;
         Map<Detector, List<Fence>> concerned = findNear(fix, routed, shared == null ? null : before.origin(fix));
         Consumer<Detector> include = detector -> {
             if (detector.hasAnyHandle(routed)) {

@@ -197,7 +197,7 @@ final class TrackLog {
                     track.last.lon(),
                     track.last.lat(),
                     track.last.time(),
-                    track.last.time() - track.last.plausible(),
+                    /* ahead= */ 0L,
                     visits));
             bytes += track.bytes();
         }
@@ -231,8 +231,7 @@ final class TrackLog {
                     visits.add(new Visit<>(fence, visit.getMillis()));
                 }
             }
-            var last = new LastFix(
-                    stored.getLon(), stored.getLat(), stored.getTime(), stored.getTime() - stored.getAhead());
+            var last = new LastFix(stored.getLon(), stored.getLat(), stored.getTime() - stored.getAhead());
             detector.update(stored.getThing(), last, visits, /* isShared= */ false);
         }
     }

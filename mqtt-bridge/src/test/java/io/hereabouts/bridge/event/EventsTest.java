@@ -68,29 +68,34 @@ class EventsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {0, -9 * YEAR})
-    void shouldCountLaterFixesAfterOneThatIsDatedNextYear(long begin) {
+    @ValueSource(longs = {301, 8 * 3_600, 5 * YEAR, -2 * YEAR})
+    void shouldCountAFixWithAWrongDateAtItsArrival(long error) {
         fence("a", 0, 100, "enter,exit,dwell", "dwell", "60");
-        assertThat(fix(0, begin)).containsExactly("enter a");
-        assertThat(fix(0, begin + YEAR)).isEmpty();
-        assertThat(fix(0, begin + 60)).containsExactly("dwell a");
-        assertThat(fix(200, begin + 70)).containsExactly("exit a");
+        assertThat(fix(0, 0)).containsExactly("enter a");
+        assertThat(arriving(10, 0, 10 + error)).isEmpty();
+        assertThat(fix(200, 9)).as("late").isEmpty();
+        assertThat(fix(0, 60)).containsExactly("dwell a");
+        assertThat(fix(200, 70)).containsExactly("exit a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {8 * 3_600, 5 * YEAR, -20 * YEAR})
+    void shouldFollowAClockThatStaysWrongUntilItIsSet(long error) {
+        fence("a", 0, 100, "enter,exit,dwell,cross", "dwell", "60");
+        assertThat(fix(-200, 0)).isEmpty();
+        assertThat(arriving(10, 200, 10 + error)).containsExactly("cross a");
+        assertThat(arriving(20, 0, 20 + error)).containsExactly("enter a");
+        assertThat(arriving(79, 0, 79 + error)).isEmpty();
+        assertThat(arriving(80, 0, 80 + error)).containsExactly("dwell a");
+        assertThat(fix(200, 90)).containsExactly("exit a");
     }
 
     @Test
-    void shouldRecoverFromAClockThatBeganAYearAhead() {
+    void shouldIgnoreAReplayThatGoesBackByYears() {
         fence("a", 0, 100, "enter,exit");
-        assertThat(fix(0, YEAR)).containsExactly("enter a");
-        assertThat(fix(200, YEAR + 10)).containsExactly("exit a");
-        assertThat(fix(0, YEAR + 8)).isEmpty();
-        assertThat(fix(0, 20)).containsExactly("enter a");
-    }
-
-    @Test
-    void shouldCountAHistoryWhoseFirstFixIsDatedAYearLate() {
-        fence("a", 0, 100, "enter,exit");
-        assertThat(fix(0, -8 * YEAR)).containsExactly("enter a");
-        assertThat(fix(200, -9 * YEAR)).containsExactly("exit a");
+        assertThat(fix(0, 0)).containsExactly("enter a");
+        assertThat(detect(new Fix("bus", at(200, 0), 0, millis(-2 * YEAR), millis(10), /* isLive= */ false, 1)))
+                .isEmpty();
     }
 
     @Test
@@ -195,7 +200,7 @@ class EventsTest {
     void shouldPreviewAFixWithoutTakingIt() {
         Subscription only = fence("a", 0, 100, "enter,exit");
         fix(0, 0);
-        assertThat(events.preview(only, new Fix("bus", at(200, 0), 0, (ARRIVAL + 9) * 1_000, ARRIVAL * 1_000, 0)))
+        assertThat(events.preview(only, new Fix("bus", at(200, 0), 0, millis(9), millis(9), true, 0)))
                 .isEqualTo(new Events.Preview(true, false, List.of(Event.EXIT)));
         assertThat(fix(200, 1)).containsExactly("exit a");
     }
@@ -330,7 +335,18 @@ class EventsTest {
     }
 
     private List<String> fix(String thing, Location location, double accuracy, long time) {
-        Fix fix = new Fix(thing, location, accuracy, (ARRIVAL + time) * 1_000, ARRIVAL * 1_000, offset++);
+        return detect(new Fix(thing, location, accuracy, millis(time), millis(Math.max(0, time)), true, offset++));
+    }
+
+    private List<String> arriving(long arrival, double east, long time) {
+        return detect(new Fix("bus", at(east, 0), 0, millis(time), millis(arrival), true, offset++));
+    }
+
+    private static long millis(long seconds) {
+        return (ARRIVAL + seconds) * 1_000;
+    }
+
+    private List<String> detect(Fix fix) {
         return events.detect("t", List.of(Region.EARTH.id().handle()), fix, true, (client, work) -> work.run()).stream()
                 .map(each -> each.event() + " " + each.subscription().name().orElseThrow())
                 .toList();

@@ -139,7 +139,7 @@ class ManySessionsTest {
                             .map(each -> each.client)
                             .filter(each -> random.nextBoolean())
                             .collect(Collectors.toSet());
-            publish(new Published(new Fix("bus" + bus, location, 0, time, NOW, step), audience), sessions);
+            publish(new Published(new Fix("bus" + bus, location, 0, time, time, true, step), audience), sessions);
             for (Session session : sessions) {
                 session.actAtRandom(random);
             }
@@ -260,7 +260,11 @@ class ManySessionsTest {
     }
 
     private List<String> fix(double east, long seconds) {
-        return detect(events, new Fix("bus", at(east, 0), 0, NOW + seconds * 1_000, NOW, 0), true, client -> true)
+        return detect(
+                        events,
+                        new Fix("bus", at(east, 0), 0, NOW + seconds * 1_000, NOW + 86_400_000, true, 0),
+                        true,
+                        client -> true)
                 .stream()
                 .map(each -> each.event() + " " + each.subscription().client())
                 .toList();

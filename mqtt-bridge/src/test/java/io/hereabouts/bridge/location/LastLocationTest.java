@@ -3,12 +3,15 @@ package io.hereabouts.bridge.location;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LastLocationTest {
 
@@ -46,14 +49,31 @@ class LastLocationTest {
                 .isEqualTo(B);
     }
 
-    @Test
-    void shouldUseALeapButBelieveItsTimeOnlyWhenTheNextAgrees() {
-        LastLocation leap = dated(dated(null, A, NOW - 5), B, NOW + YEAR);
-        assertThat(leap.location()).isEqualTo(B);
-        assertThat(dated(leap, A, NOW).location()).isEqualTo(A);
+    @ParameterizedTest
+    @ValueSource(longs = {301_000, 8 * 3_600_000, 5 * 365 * 86_400_000L})
+    void shouldMoveAgainAfterReportsThatAreDatedAhead(long ahead) {
+        LastLocation wrong = dated(dated(dated(null, A, NOW - 5), A, NOW + ahead), B, NOW + ahead + 1_000);
 
-        LastLocation agreed = dated(leap, B, NOW + YEAR + 1_000);
-        assertThat(dated(agreed, A, NOW)).isEqualTo(agreed);
+        assertThat(wrong.location()).isEqualTo(B);
+        assertThat(dated(wrong, A, NOW).location()).isEqualTo(A);
+        assertThat(LastLocation.after(wrong, new ReportedLocation(A), NOW).location())
+                .isEqualTo(A);
+        assertThat(dated(wrong, A, NOW - 1_000)).isEqualTo(wrong);
+    }
+
+    @Test
+    void shouldFollowAClockThatHasFallenBackByYears() {
+        LastLocation fallen = dated(dated(null, A, NOW - 5), B, NOW - 20 * YEAR);
+
+        assertThat(fallen.location()).isEqualTo(B);
+        assertThat(dated(fallen, A, NOW - 20 * YEAR + 1_000).location()).isEqualTo(A);
+    }
+
+    @Test
+    void shouldMoveAClientThatVersion1HasStoredWithATimeYearsAhead() {
+        LastLocation restored = LastLocation.of(new StoredLocation(1.0, 1.0, 0f, NOW + 5 * YEAR, NOW - 1_000, 0L));
+
+        assertThat(dated(restored, B, NOW).location()).isEqualTo(B);
     }
 
     @Test

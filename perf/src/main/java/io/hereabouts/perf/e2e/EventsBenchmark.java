@@ -137,7 +137,7 @@ final class EventsBenchmark extends Benchmark {
             events.detect(
                     "buses",
                     List.of(subscription.handle()),
-                    new Fix("bus/" + number, center(0), 0, now, now, number),
+                    new Fix("bus/" + number, center(0), 0, now, now, /* isLive= */ true, number),
                     /* isForAll= */ true,
                     (client, detection) -> detection.run());
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The events of one subscription, from the whole history of each thing: no index, no stored state. For fixes whose
- * times are within a day of each other. Not thread-safe.
+ * times are from a correct clock. Not thread-safe.
  */
 public final class EventOracle {
 

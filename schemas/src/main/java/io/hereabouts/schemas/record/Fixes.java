@@ -1,0 +1,46 @@
+package io.hereabouts.schemas.record;
+
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import org.jspecify.annotations.Nullable;
+
+/** Reads publications as input for the event rule, in the same way for edges and trackers. Stateless. */
+public final class Fixes {
+
+    private Fixes() {}
+
+    /**
+     * Returns the fix that a publication reports; null if the publication has no location.
+     *
+     * <p>A publication that came over MQTT has arrived when its edge received it. Time that it then spent in a field
+     * edge or in Kafka therefore changes no event.
+     *
+     * @param thing see {@link Fix#thing}
+     * @param appendedAt the timestamp of the Kafka record, in milliseconds since 1970
+     * @param offset the offset of the Kafka record
+     * @throws IllegalArgumentException if the degrees of the location are out of range
+     */
+    public static @Nullable Fix of(String thing, Publication publication, long appendedAt, long offset) {
+        LonLat at = publication.getLocation();
+        if (at == null) {
+            return null;
+        }
+        boolean isLive = !publication.getEdge().isEmpty();
+        return new Fix(
+                thing,
+                new Location(at.getLon(), at.getLat()),
+                at.getAccuracy(),
+                timeOf(publication),
+                isLive ? Math.min(publication.getEventTime(), appendedAt) : appendedAt,
+                isLive,
+                offset);
+    }
+
+    /** Returns the time of the publication's location, or else its event time, in milliseconds since 1970. */
+    public static long timeOf(Publication publication) {
+        LonLat at = publication.getLocation();
+        return at == null || at.getTime() == null ? publication.getEventTime() : at.getTime();
+    }
+}

@@ -1,0 +1,55 @@
+package io.hereabouts.schemas.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class FixesTest {
+
+    private static final long NOW = 1_800_000_000_000L;
+    private static final long HOUR = 3_600_000;
+
+    @Test
+    void shouldTakeAReplayAsArrivedWhenKafkaStoredIt() {
+        assertThat(fix("", 5_000, null, NOW)).isEqualTo(new Fix("bus", new Location(1, 2), 3, 5_000, NOW, false, 7));
+    }
+
+    @Test
+    void shouldCountTheRestOfABacklogAfterAFixThatIsDatedAhead() {
+        LastFix wrong = LastFix.NONE.advance(fix("e", NOW, NOW + 8 * HOUR, NOW + 9 * HOUR));
+
+        assertThat(wrong.isNewerThan(fix("e", NOW + 1_000, NOW + 1_000, NOW + 9 * HOUR)))
+                .isFalse();
+    }
+
+    @Test
+    void shouldCountAFixDatedInTheSecondInWhichAWrongOneArrived() {
+        LastFix wrong = LastFix.NONE.advance(fix("e", NOW + 300, NOW + 8 * HOUR, NOW + 305));
+
+        assertThat(wrong.isNewerThan(fix("e", NOW + 400, NOW, NOW + 405))).isFalse();
+    }
+
+    @Test
+    void shouldCountAWrongFixThatArrivesInTheSecondOfAnUndatedOne() {
+        LastFix undated = LastFix.NONE.advance(fix("e", NOW + 300, null, NOW + 305));
+
+        assertThat(undated.isNewerThan(fix("e", NOW + 400, NOW + 8 * HOUR, NOW + 405)))
+                .isFalse();
+    }
+
+    private static Fix fix(String edge, long eventTime, @Nullable Long dated, long appendedAt) {
+        Publication publication = Records.publication(new SplittableRandom(1));
+        publication.put("edge", edge);
+        publication.put("eventTime", eventTime);
+        publication.put("location", new LonLat(1.0, 2.0, 3f, true, dated));
+        return Objects.requireNonNull(Fixes.of("bus", publication, appendedAt, 7));
+    }
+}
