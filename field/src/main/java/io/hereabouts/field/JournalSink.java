@@ -32,13 +32,17 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink {
     }
 
     @Override
-    public CompletableFuture<Void> write(int qos, String key, Publication publication) {
-        return write(null, qos, key, publication);
+    public CompletableFuture<Void> write(int qos, String key, Publication publication, boolean isWill) {
+        return write(null, qos, key, publication, isWill);
     }
 
-    /** Completes when the publication is synced. One that was accepted is written although the journal is full. */
+    /**
+     * Completes when the publication is synced. One that was accepted is written although the journal is full. The
+     * journal's records have no mark for wills, so a will is uploaded like any other publication.
+     */
     @Override
-    public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
+    public CompletableFuture<Void> write(
+            @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
         int bytes = Framing.encode(publication).length;
         CompletableFuture<Void> synced = new CompletableFuture<>();
         thread.execute(() -> {

@@ -2,6 +2,7 @@ package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
@@ -11,8 +12,12 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5WillPublish;
 import io.hereabouts.bridge.Edge;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.kafka.WillHeader;
+import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -21,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -343,6 +349,22 @@ class WillIT {
         stack.proxy.restore();
         assertNothingRetained();
         assertNoWillStored();
+        assertThat(withWillHeader()).hasSize(MqttQos.values().length + 1);
+    }
+
+    /** The payloads of this test's records in the Kafka topic {@code publications} that are marked as wills. */
+    private List<String> withWillHeader() {
+        List<String> payloads = new ArrayList<>();
+        TopicReader.readAll(stack.kafka, stack.topics.publications(), record -> {
+            if (WillHeader.isIn(record.headers())) {
+                Publication will = assertDoesNotThrow(() -> Framing.decode(record.value(), Publication.class));
+                if (will.getTopic().equals(topic)) {
+                    payloads.add(
+                            StandardCharsets.UTF_8.decode(will.getPayload()).toString());
+                }
+            }
+        });
+        return payloads;
     }
 
     private void assertNothingRetained() {
@@ -364,6 +386,7 @@ class WillIT {
                 .isTrue();
         assertNoWillStored();
         assertReceivedOnly("connected", "patient");
+        assertThat(withWillHeader()).containsOnly("connected", "patient");
     }
 
     @Test
@@ -390,5 +413,6 @@ class WillIT {
         assertNoWillStored();
         assertRetained("gone, retained");
         assertReceivedOnly("gone", "gone, retained", "while away");
+        assertThat(withWillHeader()).containsOnly("gone", "gone, retained", "while away");
     }
 }

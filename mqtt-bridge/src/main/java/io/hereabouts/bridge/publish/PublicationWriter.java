@@ -8,6 +8,7 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -124,13 +125,14 @@ public final class PublicationWriter implements Publishing.Sink {
     }
 
     @Override
-    public CompletableFuture<Void> write(int qos, String key, Publication publication) {
-        return write(qos, key, Framing.encode(publication), NO_CALLBACK);
+    public CompletableFuture<Void> write(int qos, String key, Publication publication, boolean isWill) {
+        return write(qos, key, Framing.encode(publication), isWill, NO_CALLBACK);
     }
 
     /** Writes a publication as {@link Publishing#write} describes, and another record after it. */
-    public CompletableFuture<Void> write(int qos, String key, byte[] publication, Callback callback) {
-        return write(qos == 2 ? qos2Producer : producer, key, publication, List.of(), callback);
+    public CompletableFuture<Void> write(int qos, String key, byte[] publication, boolean isWill, Callback callback) {
+        List<Header> headers = isWill ? List.of(WillHeader.create()) : List.of();
+        return write(qos == 2 ? qos2Producer : producer, key, publication, headers, callback);
     }
 
     private CompletableFuture<Void> write(

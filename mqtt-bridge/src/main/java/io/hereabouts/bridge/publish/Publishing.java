@@ -9,6 +9,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.EntityPoints;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.Framing;
 import java.util.List;
@@ -25,8 +26,8 @@ public final class Publishing {
 
     /** Writes publications without RETAIN: to Kafka, or to the journal of a field edge. */
     public interface Sink {
-        /** See {@link Publishing#write}. */
-        CompletableFuture<Void> write(int qos, String key, Publication publication);
+        /** See {@link Publishing#write} and {@link Publishing#writeWill}. */
+        CompletableFuture<Void> write(int qos, String key, Publication publication, boolean isWill);
 
         /** Returns the reason why the sink cannot take any publication now; empty if the sink has space. */
         default Optional<String> full() {
@@ -42,8 +43,9 @@ public final class Publishing {
         /** By how many bytes the user's retained memory would grow with a record of this length; may be negative. */
         long growth(@Nullable String user, RetainedKey key, int bytes);
 
-        /** See {@link Publishing#write}. */
-        CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
+        /** See {@link Publishing#write} and {@link Publishing#writeWill}. */
+        CompletableFuture<Void> write(
+                @Nullable String user, int qos, String key, Publication publication, boolean isWill);
     }
 
     /** The limit on QoS 2 publications that wait for Kafka. It equals the default size of the producer's buffer. */
@@ -183,13 +185,19 @@ public final class Publishing {
      * @param key the result of {@link PublishRules#keyOf}
      */
     public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
-        return reservingRetained(user, key, publication, () -> send(user, qos, key, publication));
+        return reservingRetained(user, key, publication, () -> send(user, qos, key, publication, /* isWill= */ false));
     }
 
-    private CompletableFuture<Void> send(@Nullable String user, int qos, String key, Publication publication) {
+    /** Writes a will like {@link #write}. In Kafka, its record has the {@link WillHeader}. */
+    public CompletableFuture<Void> writeWill(@Nullable String user, int qos, String key, Publication publication) {
+        return reservingRetained(user, key, publication, () -> send(user, qos, key, publication, /* isWill= */ true));
+    }
+
+    private CompletableFuture<Void> send(
+            @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
         return publication.getRetain()
-                ? retained.write(user, qos, key, publication)
-                : writer.write(qos, key, publication);
+                ? retained.write(user, qos, key, publication, isWill)
+                : writer.write(qos, key, publication, isWill);
     }
 
     /** Writes a PUBLISH of QoS 2 like {@link #write}, after its session has stored the packet id. */
@@ -206,7 +214,8 @@ public final class Publishing {
                                 ? publication
                                 : Publication.newBuilder(publication)
                                         .setPublicationId(id)
-                                        .build()));
+                                        .build(),
+                        /* isWill= */ false));
         int bytes = Framing.encode(publication).length + WAITING_BYTES;
         if (!unstoredQos2.tryAdd(user, bytes)) {
             return CompletableFuture.failedFuture(new TimeoutException("the buffer for QoS 2 is full"));

@@ -56,13 +56,14 @@ final class RetainedWriter implements Publishing.RetainedSink {
 
     /** Completes when Kafka has acknowledged the publication and the record about it in {@code retained}. */
     @Override
-    public CompletableFuture<Void> write(@Nullable String user, int qos, String entity, Publication message) {
+    public CompletableFuture<Void> write(
+            @Nullable String user, int qos, String entity, Publication message, boolean isWill) {
         byte[] publication = Framing.encode(message);
         boolean clears = !message.getPayload().hasRemaining();
         RetainedKey key = new RetainedKey(message.getTopic(), entity);
         // Kafka refuses a timestamp from the future, and the clock of a field edge may be wrong.
         long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
-        return publications.write(qos, entity, publication, (sender, at, done) -> {
+        return publications.write(qos, entity, publication, isWill, (sender, at, done) -> {
             if (at.offset() < 0) {
                 done.completeExceptionally(new InvalidOffsetException("Kafka returned no offset for the publication"));
                 return;

@@ -89,9 +89,10 @@ public final class WillWriter implements Wills.Publisher {
                         .setEventTime(loop.now())
                         .build());
         int qos = publication.getQos();
-        CompletableFuture<Void> stored = publishing.write(will.user(), qos, will.key(), publication);
+        CompletableFuture<Void> stored = publishing.writeWill(will.user(), qos, will.key(), publication);
         if (qos == 1) {
-            stored = stored.exceptionallyCompose(failure -> publishing.write(will.user(), 2, will.key(), publication));
+            stored = stored.exceptionallyCompose(
+                    failure -> publishing.writeWill(will.user(), 2, will.key(), publication));
         }
         EdgeLoop.watch(stored.handleAsync(
                 (ok, failure) -> {

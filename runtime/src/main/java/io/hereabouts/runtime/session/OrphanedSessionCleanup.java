@@ -8,6 +8,7 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.record.WillBytes;
@@ -114,7 +115,8 @@ public final class OrphanedSessionCleanup {
                         topics.publications(),
                         Partitions.partitionOf(key, topics.partitions()),
                         key,
-                        Framing.encode(publication)));
+                        Framing.encode(publication),
+                        List.of(WillHeader.create())));
     }
 
     /** The offset of a publication, which decides which one is retained. */
