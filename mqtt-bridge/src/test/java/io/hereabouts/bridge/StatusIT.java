@@ -188,9 +188,19 @@ class StatusIT {
     }
 
     @Test
+    void shouldSendStatusesToAWildcardThatAlsoMatchesEvents() {
+        MqttTestClient client = stack.client(edge, "c");
+        client.subscribe("t", QOS_1, "neighborhood", ONE);
+
+        client.subscribe("$hereabouts/#", QOS_1);
+
+        awaitStates(client, "resolved");
+    }
+
+    @Test
     void shouldRefuseWhatIsInternalAndShared() {
         MqttTestClient client = stack.client(edge, "c");
-        for (String filter : List.of("$hereabouts/#", "$hereabouts/n/#", "$share/g/" + ALL)) {
+        for (String filter : List.of("$hereabouts/forget", "$hereabouts/n/#", "$share/g/" + ALL)) {
             assertThat(catchThrowableOfType(Mqtt5SubAckException.class, () -> client.subscribe(filter, QOS_1))
                             .getMqttMessage()
                             .getReasonCodes())

@@ -8,10 +8,12 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.Receipt;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.DeliveryBytes;
 import io.hereabouts.schemas.record.PublicationBytes;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.header.Headers;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * entity belongs to. A rerouted publication goes only to another edge of the same group. One stream thread.
  */
 final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> {
+
+    private static final byte[] FORGET = TrackerTopics.FORGET.getBytes(StandardCharsets.UTF_8);
 
     private static final int CHECKED_OFFSETS = 0x3ff;
 
@@ -87,6 +91,9 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
             deadLetter(publication, source, DeadLetter.UNDECODABLE, e.getMessage());
             return;
         }
+        if (isForget(framed, topic)) {
+            return;
+        }
         if (RerouteHeader.isIn(publication.headers())) {
             reroute(publication, source, PublicationBytes.isFenced(framed, topic));
             return;
@@ -105,6 +112,13 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
         for (int i = 0; i < matches.edges(); i++) {
             deliver(i, publication, source, null);
         }
+    }
+
+    /** Such a publication is a command to the tracker, and not for the subscribers of {@code $hereabouts/#}. */
+    private static boolean isForget(byte[] framed, long topic) {
+        return (int) topic == FORGET.length
+                && Arrays.equals(
+                        framed, (int) (topic >>> 32), (int) (topic >>> 32) + FORGET.length, FORGET, 0, FORGET.length);
     }
 
     private void lookup(byte[] key, byte[] framed, long topic, RecordMetadata source) {

@@ -338,6 +338,8 @@ class FieldEdgeIT {
                         forged("odd").setPayloadFormatIndicator(7)))
                 .map(each -> upload(relay, each).code())
                 .containsOnly(0x83);
+        assertThat(upload(relay, forged("$hereabouts/events/forged/silent")).code())
+                .isEqualTo(0x90);
         assertThat(upload(relay, forged("odd"))).isEqualTo(Ack.SUCCESS);
         awaitPayloads(office, "forged");
     }

@@ -1,6 +1,8 @@
 package io.hereabouts.system;
 
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes straight to Kafka, as anybody may: many more publications than MQTT clients could send from the same machine. */
 public final class KafkaPublications implements AutoCloseable {
@@ -28,9 +31,16 @@ public final class KafkaPublications implements AutoCloseable {
 
     /** At QoS 1. Completes with whether Kafka has acknowledged it. */
     public CompletableFuture<Boolean> publish(String publisher, String mqttTopic, String payload, String entity) {
+        return publish(publisher, mqttTopic, payload, entity, null);
+    }
+
+    /** Publishes like {@link #publish(String, String, String, String)}, from a location if that is not null. */
+    public CompletableFuture<Boolean> publish(
+            String publisher, String mqttTopic, String payload, String entity, @Nullable Location at) {
         CompletableFuture<Boolean> ack = new CompletableFuture<>();
         byte[] value = Framing.encode(Publication.newBuilder()
                 .setTopic(mqttTopic)
+                .setLocation(at == null ? null : new LonLat(at.lon(), at.lat(), 0f, false, null))
                 .setPublicationId(payload)
                 .setPublisher(publisher)
                 .setEdge("")

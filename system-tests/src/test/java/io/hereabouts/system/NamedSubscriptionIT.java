@@ -16,6 +16,7 @@ import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -87,7 +88,7 @@ class NamedSubscriptionIT {
         writeFile();
         Path security = Files.writeString(
                 directory.resolve("security.yaml"),
-                "anonymous: {roles: [reader]}\nroles: {reader: {subscribe: [{topics: 'public/#'}]}}");
+                "anonymous: {roles: [reader]}\nroles: {reader: {subscribe: [{topics: ['public/#', '+/events/#', '$hereabouts/events/open/#']}]}}");
         open = edge("open");
         secured = edge("secured", "security.file=" + security);
         publisher = stack.kafka.add(MqttTestClient.connected(stack.kafka.west.port(), "publisher"));
@@ -131,6 +132,55 @@ class NamedSubscriptionIT {
         assertThat(run("mosquitto_sub", "-t", IN + "zones/state/#", "-C", "1", "-W", "30", "-F", "%r %t %p")
                         .strip())
                 .isEqualTo("1 " + IN + "zones/state/1 on");
+    }
+
+    @Test
+    void shouldDeliverTheTrackersEventsInEveryWayToSubscribe() throws Exception {
+        int port = open.port();
+        String all = TrackerTopics.EVENTS + "#";
+        FieldEdge field = stack.launch("events", stack.uplink());
+        FieldStack.awaitUplink(field, true);
+        List<MqttTestClient> subscribers = List.of(
+                stack.subscriber(port, all),
+                stack.subscriber(port, "$hereabouts/#"),
+                stack.subscriber(port, "$hereabouts/+/+/enter/#"),
+                stack.subscriber(port, "$share/g/$hereabouts/#"),
+                stack.subscriber(port, all, "geofence", "CIRCLE (2.36 48.88, 1000)"),
+                stack.subscriber(port, "$hereabouts/#", "neighborhood", TwoEdges.neighborhood()),
+                stack.subscriber(port, all, "content-filter", "payload.event == 'enter'"),
+                stack.subscriber(secured.port(), TrackerTopics.EVENTS + "open/#"),
+                stack.subscriber(field.port(), "$hereabouts/#"));
+        await().atMost(FieldStack.TIMEOUT)
+                .until(() -> !stack.kafka.east.subscriptions("$field/events").isEmpty());
+        MqttTestClient everythingElse = stack.subscriber(port, "#");
+        var named = mosquitto("named", IN + "paris/" + all, 1);
+        String topic = TrackerTopics.EVENTS + "open/enter/site/12";
+        String payload = "{\"event\":\"enter\"}";
+
+        try (var tracker = new KafkaPublications(stack.kafka.kafka, stack.kafka.topics)) {
+            for (String each : List.of(TrackerTopics.FORGET, topic, "end")) {
+                assertThat(tracker.publish("tracker", each, payload, TwoEdges.neighbor(), new Location(2.36, 48.88))
+                                .join())
+                        .isTrue();
+            }
+        }
+
+        subscribers.forEach(each -> awaitReceived(each, topic + "=" + payload));
+        assertThat(named.join()).containsExactly(IN + "paris/" + topic + "=" + payload);
+        awaitReceived(everythingElse, "end=" + payload);
+    }
+
+    @Test
+    void shouldRefuseTheTrackersEventsWithoutAGrantThatNamesThemOrAsFixes() {
+        MqttTestClient reader = stack.client(secured.port(), "refused-reader");
+        MqttTestClient client = stack.client(open.port(), "refused");
+
+        assertThat(List.of("$hereabouts/events/#", "$hereabouts/#", IN + "paris/$hereabouts/events/#"))
+                .map(filter -> FieldStack.subscribe(reader, filter).code())
+                .containsOnly(0x87);
+        assertThat(FieldStack.subscribe(client, IN + "depot/enter/$hereabouts/#")
+                        .reason())
+                .contains("events are not fixes");
     }
 
     @Test

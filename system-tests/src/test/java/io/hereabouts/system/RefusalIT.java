@@ -148,7 +148,7 @@ class RefusalIT {
     @Test
     void shouldRefuseTheTopicsOfTheEdgeItself() {
         try (MqttTestClient hostile = MqttTestClient.connected(stack.mqttPort(), "hostile")) {
-            assertThat(hostile.subscribeAsync("$hereabouts/#", 1).join().refused())
+            assertThat(hostile.subscribeAsync("$hereabouts/uplink", 1).join().refused())
                     .isTrue();
             Ack published =
                     hostile.publishAsync("$hereabouts/n/x/a", 1, "x", "zone/1").join();

@@ -19,6 +19,7 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
 import java.util.Optional;
@@ -141,12 +142,13 @@ final class SubscribeRules {
         boolean shared = !subscribed.share().isNone();
         boolean status = SystemTopics.isStatus(filter.value()) && !shared;
         boolean membersOnly = client.isFieldEdge() && filter.equals(SystemTopics.ACCESS);
-        if (filter.value().startsWith(SystemTopics.ROOT) && !status && !membersOnly) {
+        boolean events = TrackerTopics.isEventFilter(filter.value());
+        if (filter.value().startsWith(SystemTopics.ROOT) && !status && !events && !membersOnly) {
             return new Refuse(
                     "reserved_topic",
                     ReasonCode.TOPIC_FILTER_INVALID,
                     subscribed.text() + ": topics below " + SystemTopics.ROOT + " are internal, except those below "
-                            + SystemTopics.STATUS + " without $share");
+                            + TrackerTopics.EVENTS + " and, without $share, " + SystemTopics.STATUS);
         }
         // A subscription to status topics needs no grant.
         if (constraint instanceof ConstraintParser.Invalid invalid
@@ -168,6 +170,11 @@ final class SubscribeRules {
         }
         if (shared && valid.constraint().detection() != null) {
             return invalid("detect", names.detect() + ": events follow one session, and cannot be shared");
+        }
+        if (events && valid.constraint().detection() != null) {
+            return invalid(
+                    "detect",
+                    names.detect() + ": the tracker's events are not fixes; expected the topic filter of the vehicles");
         }
         return authorize(
                 client,

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.packet.ApplicationMessage;
+import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
@@ -163,6 +164,7 @@ final class UplinkIntake implements PublishIntake {
     private CompletableFuture<Void> upload(RelayedPublication relayed) throws UndecodableException, RefusedException {
         UploadSummary summary = UploadSummary.of(relayed);
         String topic = summary.topic();
+        PublishRules.checkTopicNames(topic, null);
         String key = publishing
                 .rules()
                 .keyOf(summary.publisher(), topic, summary.entities(), entity -> mayRelay(topic, entity));
@@ -180,9 +182,7 @@ final class UplinkIntake implements PublishIntake {
     }
 
     private boolean mayRelay(String topic, Optional<EntityId> entity) {
-        return !topic.startsWith("$")
-                && !topic.equals(ConnectionLocation.TOPIC)
-                && security.mayPublish(client.acl(), topic, entity);
+        return !topic.equals(ConnectionLocation.TOPIC) && security.mayPublish(client.acl(), topic, entity);
     }
 
     private CompletableFuture<Void> refuse(ApplicationMessage message, RefusedException refusal) {

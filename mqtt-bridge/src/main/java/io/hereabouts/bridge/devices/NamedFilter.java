@@ -6,6 +6,7 @@ import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.NameKind;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.util.List;
 
 /**
@@ -45,7 +46,8 @@ public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named)
         if (levels.length == 1 || levels[1].isEmpty()) {
             throw new IllegalArgumentException("expected a topic filter, as in " + prefix + "/#");
         }
-        if (levels[1].startsWith("$") || levels[1].startsWith(TopicName.NAMED)) {
+        if ((levels[1].startsWith("$") && !TrackerTopics.isEventFilter(levels[1]))
+                || levels[1].startsWith(TopicName.NAMED)) {
             throw new IllegalArgumentException("nobody may publish to " + levels[1]);
         }
         return new NamedFilter(

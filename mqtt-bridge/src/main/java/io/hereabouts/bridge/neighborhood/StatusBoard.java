@@ -77,7 +77,7 @@ final class StatusBoard {
     public void subscribed(Subscription... subscribed) {
         Set<Name> sent = new HashSet<>();
         for (Subscription subscription : subscribed) {
-            if (isToStatus(subscription)) {
+            if (subscription.mayMatchStatuses()) {
                 sendAll(subscription.client(), subscription.topicFilter()::matches, sent);
             } else if (sent.add(Name.of(subscription))) {
                 send(subscription);
@@ -100,14 +100,7 @@ final class StatusBoard {
     }
 
     private Stream<TopicFilter> filtersOf(String client) {
-        return subscriptions.unroutedOf(client).stream()
-                .filter(StatusBoard::isToStatus)
-                .map(Subscription::topicFilter);
-    }
-
-    private static boolean isToStatus(Subscription subscription) {
-        return !subscription.isRouted()
-                && SystemTopics.isStatus(subscription.topicFilter().value());
+        return subscriptions.toStatusesOf(client).stream().map(Subscription::topicFilter);
     }
 
     /** Discards the statuses of all neighborhoods except the given ones. */

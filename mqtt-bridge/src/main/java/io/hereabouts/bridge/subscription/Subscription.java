@@ -12,6 +12,8 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -70,9 +72,25 @@ public record Subscription(
         return constraint instanceof Constraint.Named;
     }
 
-    /** False for a plain subscription to topics that begin with {@code $}: no publication is routed to it. */
+    /**
+     * Whether routers send publications for this subscription. They send none for a plain subscription to topics that
+     * begin with {@code $}, unless those are the tracker's events.
+     */
     public boolean isRouted() {
-        return isConstrained() || !topicFilter.value().startsWith("$");
+        String filter = topicFilter.value();
+        return isConstrained() || !filter.startsWith("$") || TrackerTopics.isEventFilter(filter);
+    }
+
+    /**
+     * Whether the edge matches the statuses of the client's neighborhoods against this subscription. A topic filter
+     * such as {@code $hereabouts/#} gets both statuses and routed events. On an uplink, such a filter gets only events,
+     * because a field edge publishes its own statuses.
+     */
+    public boolean mayMatchStatuses() {
+        String filter = topicFilter.value();
+        boolean spansStatusesAndEvents = TrackerTopics.isEventFilter(filter) && !TrackerTopics.isEvent(filter);
+        return !isRouted()
+                || (spansStatusesAndEvents && !isConstrained() && !isShared() && !UplinkProtocol.isFieldEdge(client));
     }
 
     public boolean isShared() {

@@ -10,6 +10,7 @@ import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -169,7 +170,7 @@ public final class SubscriptionService {
     private void subscribe(String client, long connection, SubscribeQueue.Request batch) {
         if (sessions.isCurrent(client, connection)) {
             Set<Subscription.Key> dollarFilters = new HashSet<>();
-            table().unroutedOf(client).forEach(served -> dollarFilters.add(served.key()));
+            table().toStatusesOf(client).forEach(served -> dollarFilters.add(served.key()));
             List<Attempt> attempts = new ArrayList<>();
             batch.wanted().forEach(each -> attempts.add(beginWithinLimit(each, dollarFilters)));
             whenDecided(attempts, matches -> commit(client, attempts, matches, batch.suback()));
@@ -180,13 +181,15 @@ public final class SubscriptionService {
     private record Attempt(@Nullable PendingSubscription pending, CompletableFuture<Verdict> verdict) {}
 
     private Attempt beginWithinLimit(Subscription wanted, Set<Subscription.Key> dollarFilters) {
-        if (wanted.isRouted() || !dollarFilters.add(wanted.key()) || dollarFilters.size() <= MAX_DOLLAR_FILTERS) {
+        if (!wanted.mayMatchStatuses()
+                || !dollarFilters.add(wanted.key())
+                || dollarFilters.size() <= MAX_DOLLAR_FILTERS) {
             return begin(wanted);
         }
         dollarFilters.remove(wanted.key());
         metrics.refused("subscribe", "many_status_filters");
         String reason = wanted.topicFilter().value() + ": a client has at most " + MAX_DOLLAR_FILTERS
-                + " topic filters for topics that begin with '$'";
+                + " topic filters for topics that begin with '$', besides those below " + TrackerTopics.EVENTS;
         return new Attempt(null, CompletableFuture.completedFuture(new Verdict(ReasonCode.QUOTA_EXCEEDED, reason)));
     }
 

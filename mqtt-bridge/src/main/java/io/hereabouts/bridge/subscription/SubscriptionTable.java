@@ -65,7 +65,7 @@ public final class SubscriptionTable {
     /** Shared subscriptions by neighborhood, because their handles are those of their groups. */
     private final Map<NeighborhoodId, Set<Subscription>> shared = new HashMap<>();
 
-    private final Map<String, Set<Subscription>> unrouted = new HashMap<>();
+    private final Map<String, Set<Subscription>> toStatuses = new HashMap<>();
 
     /** The subscriptions with an {@code AROUND} geofence, by client id. */
     private final Map<String, Set<Subscription>> around = new HashMap<>();
@@ -132,9 +132,12 @@ public final class SubscriptionTable {
         key.name().ifPresent(name -> constrained
                 .computeIfAbsent(ClientFilter.of(subscription), absent -> new LinkedHashMap<>(2))
                 .put(name, key));
-        if (!subscription.isRouted()) {
-            unrouted.computeIfAbsent(subscription.client(), client -> new LinkedHashSet<>())
+        if (subscription.mayMatchStatuses()) {
+            toStatuses
+                    .computeIfAbsent(subscription.client(), client -> new LinkedHashSet<>())
                     .add(subscription);
+        }
+        if (!subscription.isRouted()) {
             return previous;
         }
         byHandle.computeIfAbsent(handles.applyAsLong(subscription), h -> new OfHandle())
@@ -355,9 +358,9 @@ public final class SubscriptionTable {
         }
     }
 
-    /** The client's subscriptions that are not {@linkplain Subscription#isRouted routed}; a view. */
-    public Collection<Subscription> unroutedOf(String client) {
-        return unrouted.getOrDefault(client, Set.of());
+    /** The client's subscriptions that {@linkplain Subscription#mayMatchStatuses may match statuses}; a view. */
+    public Collection<Subscription> toStatusesOf(String client) {
+        return toStatuses.getOrDefault(client, Set.of());
     }
 
     /** How many subscriptions the client has. */
@@ -376,8 +379,8 @@ public final class SubscriptionTable {
                 .ifPresent(name -> constrained.computeIfPresent(
                         ClientFilter.of(subscription),
                         (filter, byName) -> byName.remove(name) != null && byName.isEmpty() ? null : byName));
+        remove(toStatuses, subscription.client(), subscription);
         if (!subscription.isRouted()) {
-            remove(unrouted, subscription.client(), subscription);
             return;
         }
         remove(shared, subscription.neighborhood(), subscription);

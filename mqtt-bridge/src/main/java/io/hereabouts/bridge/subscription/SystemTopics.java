@@ -2,11 +2,12 @@ package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.model.topic.TopicFilter;
 
-/** The topics below {@code $hereabouts/}, which belong to the edge itself. Stateless. */
+/** The topics below {@code $hereabouts/}, which belong to Hereabouts itself. Stateless. */
 public final class SystemTopics {
 
     /**
-     * Prefix of the edge's own topics. Clients may not publish below it, and may subscribe only below {@link #STATUS}.
+     * Prefix of the system's own topics. Clients may not publish below it, and may subscribe only to statuses and to
+     * the tracker's events.
      */
     public static final String ROOT = "$hereabouts/";
 

@@ -18,4 +18,12 @@ public final class TrackerTopics {
     public static boolean isEvent(String topic) {
         return topic.startsWith(EVENTS);
     }
+
+    /**
+     * Whether a valid topic filter is one for events: it is below {@link #EVENTS}, or has a wildcard in place of the
+     * level {@code events}, as {@code $hereabouts/#} does.
+     */
+    public static boolean isEventFilter(String topicFilter) {
+        return isEvent(topicFilter) || topicFilter.equals("$hereabouts/#") || topicFilter.startsWith("$hereabouts/+/");
+    }
 }
