@@ -89,6 +89,8 @@ class DoctorIT {
                         "router",
                         "OK",
                         "round trip",
+                        "SKIPPED",
+                        "tracker",
                         "SKIPPED"));
     }
 
@@ -101,8 +103,8 @@ class DoctorIT {
 
         assertThat(text.code()).as(text.out()).isZero();
         assertThat(text.out().lines())
-                .hasSize(9)
-                .filteredOn(line -> !line.startsWith("ok"))
+                .hasSize(10)
+                .filteredOn(line -> !line.startsWith("ok") && !line.matches("skipped +tracker +none has run.*"))
                 .singleElement()
                 .asString()
                 .matches("WARNING +durability +Kafka has one broker.*");

@@ -67,6 +67,10 @@ final class Doctor {
         } else {
             check("round trip", router, "router", this::roundTrip);
         }
+        checks.add(
+                topics
+                        ? new TrackerCheck(wiring.kafka(), wiring.topics()).run()
+                        : Check.skipped(TrackerCheck.NAME, "fix the " + first + " first"));
         return checks;
     }
 

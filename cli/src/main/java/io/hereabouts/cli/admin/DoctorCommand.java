@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "doctor",
         description = {
-            "Checks Kafka, topics, durability, leases, world, edge, resolver, router and a round trip.",
+            "Checks Kafka, topics, durability, leases, world, edge, resolver, router, a round trip and tracker.",
             "Of a field edge at http.port it checks uplink, backlog, members and peers instead.",
             "One line each: ok, WARNING or FAILED with what to do, or skipped. Exit code 0 if nothing failed, else 1."
         })

@@ -1,0 +1,76 @@
+package io.hereabouts.cli.admin;
+
+import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.cli.common.Plural;
+import io.hereabouts.runtime.kafka.GroupLag;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+
+/**
+ * The check {@code tracker} of {@code doctor}. It reads the trackers' consumer groups, because a test publication would
+ * stay in the latest state. The tracker is optional, so the check is skipped where no tracker has run. For one thread,
+ * once.
+ */
+final class TrackerCheck {
+
+    static final String NAME = "tracker";
+
+    /** In records; the same as the threshold of the alert {@code HereaboutsTrackerLag}. */
+    private static final long MAX_LAG = 10_000;
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue configured;
+    private Check.State stateIfRead = Check.State.OK;
+
+    TrackerCheck(KafkaConnection kafka, TopicCatalogue configured) {
+        this.kafka = kafka;
+        this.configured = configured;
+    }
+
+    Check run() throws InterruptedException {
+        Check check = Check.of(NAME, this::examine);
+        return check.isOk() ? new Check(NAME, stateIfRead, check.detail(), check.millis()) : check;
+    }
+
+    private String examine() throws Exception {
+        try (TopicAdmin topicAdmin = new TopicAdmin(kafka, configured);
+                Admin admin = Admin.create(kafka.base("hereabouts-doctor"))) {
+            TopicCatalogue topics = topicAdmin.currentCatalogue();
+            String group = topics.trackerGroup();
+            int threads;
+            try {
+                threads = admin.describeConsumerGroups(List.of(group))
+                        .describedGroups()
+                        .get(group)
+                        .get()
+                        .members()
+                        .size();
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof GroupIdNotFoundException)) {
+                    throw e;
+                }
+                stateIfRead = Check.State.SKIPPED;
+                return "none has run; start 'hereabouts tracker' if you want latest state and events";
+            }
+            long publications = GroupLag.of(admin, group, topics.publications());
+            long events = GroupLag.of(admin, topics.eventForwarderGroup(), topics.events());
+            String lag = "lag of " + publications + " in publications and " + events + " in events";
+            if (threads == 0) {
+                throw new FailedException(
+                        "no tracker is running, " + lag + "; start 'hereabouts tracker', or delete the"
+                                + " consumer group " + group + " if you no longer use the tracker");
+            }
+            String summary = Plural.of(threads, "stream thread", "stream threads") + ", " + lag;
+            if (Math.max(publications, events) > MAX_LAG) {
+                stateIfRead = Check.State.WARNING;
+                return summary + "; if the lag does not fall, read the trackers' logs, and add trackers";
+            }
+            return summary;
+        }
+    }
+}
