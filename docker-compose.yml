@@ -109,6 +109,24 @@ services:
         condition: service_completed_successfully
     restart: unless-stopped
 
+  # As many as you like: --scale tracker=2. A new container restores its state store from Kafka.
+  tracker:
+    <<: *hereabouts
+    command: tracker
+    environment:
+      <<: *world
+      HEREABOUTS_TRACKER_FILE: /etc/hereabouts/tracker.yaml
+    volumes:
+      # A directory, because a mounted file would not change when an editor replaces it.
+      - "${TRACKER_DIRECTORY:-./docker/tracker}:/etc/hereabouts:ro"
+    stop_grace_period: 60s
+    depends_on:
+      topics:
+        condition: service_completed_successfully
+      postgis:
+        condition: service_healthy
+    restart: unless-stopped
+
   # as many as you like, up to 16: --scale edge=3
   edge:
     <<: *hereabouts

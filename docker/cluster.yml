@@ -130,6 +130,7 @@ services:
 
   resolver: *client
   router: *client
+  tracker: *client
   edge: *client
   console: *client
   cli: *client

@@ -104,6 +104,31 @@ groups:
           summary: "{{ $labels.instance }} is {{ $value | humanize }} deliveries behind"
           description: Move clients to another edge.
 
+      # The tracker is optional, so its absence is a fault only where one has run in the last day.
+      - alert: HereaboutsTrackerMissing
+        expr: absent(hereabouts_tracker_lag) and on () count(last_over_time(hereabouts_tracker_lag[1d]))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No tracker is running"
+          description: Start one. Until then, no events are published, and the latest state does not change.
+
+      - alert: HereaboutsTrackerLag
+        expr: hereabouts_tracker_lag > 10000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is {{ $value | humanize }} publications behind"
+          description: Events are late. Add trackers, or raise tracker.threads.
+
+      - alert: HereaboutsCollectionStale
+        expr: hereabouts_tracker_collection_stale > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot resolve the geofence collection {{ $labels.collection }}"
+          description: The collection keeps its last geofences. The log of the tracker gives the reason.
+
       - alert: HereaboutsPublishersPaused
         expr: hereabouts_edge_publishers_paused > 0
         for: 5m

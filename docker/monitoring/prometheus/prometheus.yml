@@ -10,7 +10,7 @@ scrape_configs:
   - job_name: hereabouts
     # Docker's DNS has an address for each container of a service
     dns_sd_configs:
-      - names: [edge, router, resolver, console]
+      - names: [edge, router, resolver, tracker, console]
         type: A
         port: 9400
         refresh_interval: 10s
