@@ -24,7 +24,7 @@ record Subject(String name, List<Integer> types) {
 
     /** By a pattern for the name of the Kafka topic, without the prefix. */
     private static final Map<String, List<Integer>> TYPES = Map.of(
-            "publications(\\.g\\d+)?|retained", List.of(SchemaIds.PUBLICATION),
+            "publications(\\.g\\d+)?|retained|events", List.of(SchemaIds.PUBLICATION),
             "interests", List.of(SchemaIds.INTEREST_REQUEST),
             "filters(\\.g\\d+)?",
                     List.of(SchemaIds.SLICE, SchemaIds.FILTER_INTEREST, SchemaIds.OWNER, SchemaIds.BARRIER),
@@ -43,6 +43,7 @@ record Subject(String name, List<Integer> types) {
                             SchemaIds.STORED_ADMISSION),
             "edges", List.of(SchemaIds.EDGE_LEASE, SchemaIds.EDGE_REMOVAL),
             "entities", List.of(SchemaIds.ENTITY),
+            "state", List.of(SchemaIds.ENTITY_STATE),
             "generations", List.of(SchemaIds.PARTITION_EXPANSION_STATE));
 
     /** The subject of this name, whether or not its Kafka topic exists yet; empty if it is none of ours. */

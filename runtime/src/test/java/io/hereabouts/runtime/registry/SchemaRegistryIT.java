@@ -156,7 +156,11 @@ class SchemaRegistryIT {
 
         await().untilAsserted(() -> assertThat(client.getAllSubjects()).containsExactlyInAnyOrderElementsOf(expected));
         assertThat(client.getAllSubjectsById(SchemaIds.PUBLICATION))
-                .containsExactly(publications, topics.publications() + ".g2-value", topics.retained() + "-value");
+                .containsExactlyInAnyOrder(
+                        topics.events() + "-value",
+                        publications,
+                        topics.publications() + ".g2-value",
+                        topics.retained() + "-value");
         assertThat(client.getAllVersionsById(SchemaIds.APPLIED)).containsExactly(new SubjectVersion(deliveries, 8));
         Set<Integer> withoutSubject = new HashSet<>(SchemaIds.all().keySet());
         for (String subject : expected) {
