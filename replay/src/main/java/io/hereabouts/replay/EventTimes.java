@@ -1,26 +1,17 @@
 package io.hereabouts.replay;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.replay.BadLineException.Kind;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.time.DateTimeException;
-import java.time.LocalDate;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.format.ResolverStyle;
-import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,77 +21,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventTimes {
 
-    /** Format: seconds since 1970-01-01T00:00Z, fractions allowed. */
-    static final String EPOCH_SECONDS = "epoch-seconds";
-
-    /** Format: milliseconds since 1970-01-01T00:00Z. */
-    static final String EPOCH_MILLIS = "epoch-millis";
-
-    /** Format: microseconds since 1970-01-01T00:00Z, as Avro's {@code timestamp-micros}. */
-    static final String EPOCH_MICROS = "epoch-micros";
-
-    /** Format: ISO 8601 such as {@code 2024-03-01T05:00:00}, as {@link IsoTimes} reads it. */
-    static final String ISO = "iso";
-
-    private static final Pattern SECONDS = Pattern.compile("-?\\d{1,12}(\\.\\d{1,30})?");
-    private static final long EARLIEST =
-            LocalDateTime.of(1, 1, 2, 0, 0).toInstant(ZoneOffset.UTC).toEpochMilli();
-    private static final long LATEST =
-            LocalDateTime.of(9999, 12, 31, 0, 0).toInstant(ZoneOffset.UTC).toEpochMilli();
-
     private final List<String> columns;
-    private final String format;
+    private final TimeFormat format;
     private final ZoneId zone;
     private final boolean shiftGaps;
     private final Overlap overlap;
-    private final Function<String, TemporalAccessor> parser;
 
-    private EventTimes(
-            List<String> columns,
-            String format,
-            ZoneId zone,
-            boolean shiftGaps,
-            Overlap overlap,
-            Function<String, TemporalAccessor> parser) {
+    /**
+     * @param shiftGaps whether local times that daylight saving leaves out are shifted, else refused
+     * @param overlap what local times are that come twice
+     */
+    EventTimes(List<String> columns, TimeFormat format, ZoneId zone, boolean shiftGaps, Overlap overlap) {
         this.columns = List.copyOf(columns);
         this.format = format;
         this.zone = zone;
         this.shiftGaps = shiftGaps;
         this.overlap = overlap;
-        this.parser = parser;
-    }
-
-    static boolean needsZone(String format) {
-        return !List.of(EPOCH_SECONDS, EPOCH_MILLIS, EPOCH_MICROS).contains(format);
-    }
-
-    /**
-     * @param format one of the constants, or a pattern of {@link DateTimeFormatter}
-     * @param shiftGaps whether local times that daylight saving leaves out are shifted, else refused
-     * @param overlap what local times are that come twice
-     * @throws IllegalArgumentException if the pattern is invalid, gives no date, or has an incomplete time of day
-     */
-    static EventTimes of(List<String> columns, String format, ZoneId zone, boolean shiftGaps, Overlap overlap) {
-        if (!needsZone(format) || format.equals(ISO)) {
-            return new EventTimes(columns, format, zone, shiftGaps, overlap, IsoTimes::parse);
-        }
-        // "yyyy" is a year of an era, which strict parsing wants to know
-        DateTimeFormatter formatter = new DateTimeFormatterBuilder()
-                .parseCaseInsensitive()
-                .appendPattern(format)
-                .parseDefaulting(ChronoField.ERA, 1)
-                .toFormatter(Locale.ENGLISH)
-                .withResolverStyle(ResolverStyle.STRICT);
-        try {
-            ZonedDateTime midnight = ZonedDateTime.of(2024, 3, 1, 0, 0, 0, 0, ZoneOffset.UTC);
-            String sample = formatter.format(midnight.plusHours(5).plusMinutes(30));
-            if (parse(formatter, sample) instanceof LocalDate && !sample.equals(formatter.format(midnight))) {
-                throw new DateTimeException("write the hour as HH, or as hh with a for AM and PM");
-            }
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException("'" + format + "' does not give a date and time: " + e.getMessage(), e);
-        }
-        return new EventTimes(columns, format, zone, shiftGaps, overlap, text -> parse(formatter, text));
     }
 
     List<String> columns() {
@@ -109,7 +45,7 @@ public final class EventTimes {
 
     /** The zone of local times; empty where there are none. */
     Optional<ZoneId> localZone() {
-        return needsZone(format) ? Optional.of(zone) : Optional.empty();
+        return format.hasLocalTimes() ? Optional.of(zone) : Optional.empty();
     }
 
     /**
@@ -119,22 +55,11 @@ public final class EventTimes {
     EventTime of(Row row, EntityId entity, OverlapOrder order) throws BadLineException {
         String text = text(row);
         try {
-            if (format.equals(EPOCH_MILLIS)) {
-                return new EventTime(inRange(Long.parseLong(text)), null);
-            }
-            if (format.equals(EPOCH_MICROS)) {
-                return new EventTime(inRange(Math.floorDiv(Long.parseLong(text), 1_000)), null);
-            }
-            if (format.equals(EPOCH_SECONDS)) {
-                return new EventTime(inRange(seconds(text)), null);
-            }
-            TemporalAccessor found = parser.apply(text);
-            if (found instanceof ZonedDateTime absolute) {
-                return new EventTime(inRange(absolute.toInstant().toEpochMilli()), null);
-            }
-            LocalDateTime local = found instanceof LocalDate date ? date.atStartOfDay() : (LocalDateTime) found;
-            return local(local, entity, order);
-        } catch (DateTimeException | ArithmeticException | NumberFormatException e) {
+            TemporalAccessor found = format.parse(text);
+            return found instanceof LocalDateTime local
+                    ? local(local, entity, order)
+                    : new EventTime(((Instant) found).toEpochMilli(), null);
+        } catch (DateTimeException e) {
             throw new BadLineException(
                     Kind.TIME, "time '" + text + "' of " + String.join(", ", columns) + " is not " + format);
         }
@@ -171,28 +96,7 @@ public final class EventTimes {
     }
 
     private static EventTime at(LocalDateTime local, ZoneOffset offset, @Nullable RowWarning warning) {
-        return new EventTime(inRange(local.toInstant(offset).toEpochMilli()), warning);
-    }
-
-    private static long seconds(String text) {
-        if (!SECONDS.matcher(text).matches()) {
-            throw new NumberFormatException(text);
-        }
-        return new BigDecimal(text)
-                .movePointRight(3)
-                .setScale(0, RoundingMode.FLOOR)
-                .longValueExact();
-    }
-
-    private static long inRange(long millis) {
-        if (millis < EARLIEST || millis > LATEST) {
-            throw new DateTimeException("outside the years 1 to 9999");
-        }
-        return millis;
-    }
-
-    private static TemporalAccessor parse(DateTimeFormatter formatter, String text) {
-        return formatter.parseBest(text, ZonedDateTime::from, LocalDateTime::from, LocalDate::from);
+        return new EventTime(local.toInstant(offset).toEpochMilli(), warning);
     }
 
     /**

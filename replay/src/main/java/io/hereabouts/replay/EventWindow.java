@@ -1,12 +1,12 @@
 package io.hereabouts.replay;
 
+import io.hereabouts.model.text.TimeFormat;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAccessor;
 import java.util.List;
 
@@ -49,10 +49,10 @@ public record EventWindow(long from, long to) {
 
     private static long millis(String time, Mapping mapping) {
         TemporalAccessor found = parse(time);
-        if (found instanceof ZonedDateTime absolute) {
-            return absolute.toInstant().toEpochMilli();
+        if (found instanceof Instant absolute) {
+            return absolute.toEpochMilli();
         }
-        LocalDateTime local = found instanceof LocalDate date ? date.atStartOfDay() : (LocalDateTime) found;
+        LocalDateTime local = (LocalDateTime) found;
         ZoneId zone = mapping.time()
                 .localZone()
                 .orElseThrow(() -> new IllegalArgumentException(
@@ -68,7 +68,9 @@ public record EventWindow(long from, long to) {
 
     private static TemporalAccessor parse(String time) {
         try {
-            return time.length() <= "2024-03-31".length() ? LocalDate.parse(time) : IsoTimes.parse(time);
+            return time.length() <= "2024-03-31".length()
+                    ? LocalDate.parse(time).atStartOfDay()
+                    : TimeFormat.ISO.parse(time);
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
                     "'" + time + "' is no time such as 2024-03-31T05:00, 2024-03-31T05:00+02:00 or 2024-03-31", e);

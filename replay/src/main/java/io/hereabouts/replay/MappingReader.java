@@ -1,13 +1,13 @@
 package io.hereabouts.replay;
 
 import io.hereabouts.model.text.Template;
+import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
 import java.nio.charset.StandardCharsets;
 import java.nio.charset.UnsupportedCharsetException;
-import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Arrays;
@@ -130,18 +130,18 @@ final class MappingReader {
 
     private static Optional<EventTimes> time(StrictObject time) {
         List<String> columns = columnNames(time.require("columns", "format"), "columns");
-        ZoneId zone = time.parsed("zone", MappingReader::zone).orElse(ZoneOffset.UTC);
+        ZoneId zone = time.parsed("zone", TimeFormat::zone).orElse(ZoneOffset.UTC);
         boolean shiftGaps = time.oneOf("gap", "refuse", "shift").equals("shift");
         Overlap overlap = Overlap.valueOf(
                 time.oneOf("overlap", "order", "earlier", "later").toUpperCase(Locale.ROOT));
         time.refuseUnknownKeys();
-        return time.parsed("format", format -> {
-            if (EventTimes.needsZone(format)) {
+        return time.parsed("format", TimeFormat::of).map(format -> {
+            if (format.hasLocalTimes()) {
                 time.require("zone");
             } else if (time.has("zone")) {
                 time.problem("zone", format + " needs none");
             }
-            return EventTimes.of(columns, format, zone, shiftGaps, overlap);
+            return new EventTimes(columns, format, zone, shiftGaps, overlap);
         });
     }
 
@@ -186,14 +186,6 @@ final class MappingReader {
             parent.problem(key, "names a column twice");
         }
         return names;
-    }
-
-    private static ZoneId zone(String name) {
-        try {
-            return ZoneId.of(name);
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException("'" + name + "' is no time zone, expected one such as Europe/Berlin", e);
-        }
     }
 
     private static Charset encoding(String name) {

@@ -1,10 +1,10 @@
 package io.hereabouts.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.replay.BadLineException.Kind;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -25,30 +25,8 @@ class EventTimesTest {
     @CsvSource({
         "dd.MM.yyyy H, 01.03.2024 0, 2024-02-29T23:00:00Z",
         "dd.MM.yyyy H, 01.07.2024 23, 2024-07-01T21:00:00Z",
-        "dd.MM.uuuu H, 01.07.2024 23, 2024-07-01T21:00:00Z",
-        "yyyy-MM-dd HH:mm:ss, 2024-12-31 23:59:59, 2024-12-31T22:59:59Z",
-        "dd.MM.yyyy, 29.02.2024, 2024-02-28T23:00:00Z",
-        "d MMM yyyy h:mm a, 5 mar 2024 3:30 pm, 2024-03-05T14:30:00Z",
-        "yyyy-MM-dd HH:mmXXX, 2024-03-05 12:00+05:30, 2024-03-05T06:30:00Z",
         "iso, 2014-08-25T07:45:00, 2014-08-25T05:45:00Z",
-        "iso, 2014-08-25T07:45:00Z, 2014-08-25T07:45:00Z",
-        "iso, 2014-08-25T07:45:00.25+01:00, 2014-08-25T06:45:00.250Z",
-        "iso, 2024-05-23T10:40:21+0200, 2024-05-23T08:40:21Z",
-        "iso, 2024-05-23T10:40:21-0330, 2024-05-23T14:10:21Z",
-        "iso, 2024-05-23 10:40:21, 2024-05-23T08:40:21Z",
-        "iso, 2024-05-23 10:40:21.123456+00, 2024-05-23T10:40:21.123Z",
-        "iso, 2024-05-23 10:40:21 +0100, 2024-05-23T09:40:21Z",
-        "iso, 2024-05-23 10:40:21 UTC, 2024-05-23T10:40:21Z",
-        "iso, 2024-05-23t10:40z, 2024-05-23T10:40:00Z",
-        "iso, '2024-05-23T10:40:21,5Z', 2024-05-23T10:40:21.500Z",
-        "iso, 20240523T104021Z, 2024-05-23T10:40:21Z",
-        "iso, 20240523T1040+0100, 2024-05-23T09:40:00Z",
-        "iso, 2024-10-27T02:30+01:00[Europe/Berlin], 2024-10-27T01:30:00Z",
         "epoch-millis, 1700000000123, 2023-11-14T22:13:20.123Z",
-        "epoch-seconds, 1700000000, 2023-11-14T22:13:20Z",
-        "epoch-seconds, 1700000000.5, 2023-11-14T22:13:20.500Z",
-        "epoch-seconds, 1700000000.123999, 2023-11-14T22:13:20.123Z",
-        "epoch-seconds, -0.5, 1969-12-31T23:59:59.500Z",
     })
     void shouldReadTimes(String format, String text, String instant) throws Exception {
         assertThat(time(format, text))
@@ -58,24 +36,6 @@ class EventTimesTest {
     @ParameterizedTest
     @CsvSource({
         "dd.MM.yyyy H, 31.02.2024 1",
-        "dd.MM.yyyy H, 29.02.2023 1",
-        "dd.MM.yyyy H, 01.03.2024 24",
-        "dd.MM.yyyy H, 01.03.2024",
-        "dd.MM.yyyy H, ''",
-        "dd.MM.yyyy H, 01.03.0000 1",
-        "iso, 2014-08-25",
-        "iso, 2014-02-30 07:45",
-        "iso, 2014-08-2507:45",
-        "iso, 2014-08-25T 07:45",
-        "iso, 2014-08-25T07:45+2",
-        "iso, 2014-08-25T07:45+0200Z",
-        "iso, 2014-08-25T07:45+02:00 UTC",
-        "iso, 2014-08-25 07:45 CST",
-        "epoch-millis, 1.5",
-        "epoch-millis, 9223372036854775807",
-        "epoch-seconds, 1e999999999",
-        "epoch-seconds, 999999999999",
-        "epoch-seconds, 99999999999999999999999",
         "epoch-seconds, NaN",
     })
     void shouldRefuseWhatIsNoTime(String format, String text) {
@@ -93,7 +53,7 @@ class EventTimesTest {
 
     @Test
     void shouldShiftSuchAnHourWhereTheMappingSaysSo() throws Exception {
-        EventTimes times = EventTimes.of(List.of("x"), "dd.MM.yyyy H", BERLIN, true, Overlap.ORDER);
+        EventTimes times = new EventTimes(List.of("x"), TimeFormat.of("dd.MM.yyyy H"), BERLIN, true, Overlap.ORDER);
         assertThat(of(times, A, new OverlapOrder(), "31.03.2024 2"))
                 .isEqualTo(new EventTimes.EventTime(
                         Instant.parse("2024-03-31T01:00:00Z").toEpochMilli(), RowWarning.GAP_SHIFTED));
@@ -104,7 +64,7 @@ class EventTimesTest {
     @CsvSource({"EARLIER, 2024-10-27T00:00:00Z, OVERLAP_EARLIER", "LATER, 2024-10-27T01:00:00Z, OVERLAP_LATER"})
     void shouldTakeAnHourThatComesTwiceAsTheMappingSays(Overlap overlap, String instant, RowWarning warning)
             throws Exception {
-        EventTimes times = EventTimes.of(List.of("x"), "dd.MM.yyyy H", BERLIN, false, overlap);
+        EventTimes times = new EventTimes(List.of("x"), TimeFormat.of("dd.MM.yyyy H"), BERLIN, false, overlap);
         for (int i = 0; i < 2; i++) {
             assertThat(of(times, A, new OverlapOrder(), "27.10.2024 2"))
                     .isEqualTo(new EventTimes.EventTime(Instant.parse(instant).toEpochMilli(), warning));
@@ -116,7 +76,8 @@ class EventTimesTest {
 
     @Test
     void shouldDistinguishTheTwoPassesThroughAnHourByTheOrderOfAnEntitysRows() throws Exception {
-        EventTimes times = EventTimes.of(List.of("x"), "dd.MM.yyyy HH:mm", BERLIN, false, Overlap.ORDER);
+        EventTimes times =
+                new EventTimes(List.of("x"), TimeFormat.of("dd.MM.yyyy HH:mm"), BERLIN, false, Overlap.ORDER);
         OverlapOrder order = new OverlapOrder();
         // a sensor that missed 2:30 in the first pass, and another one in between
         List<String> found = new ArrayList<>();
@@ -144,29 +105,15 @@ class EventTimesTest {
 
     @Test
     void shouldJoinColumnsByASpace() throws Exception {
-        EventTimes times = EventTimes.of(List.of("day", "hour"), "dd.MM.yyyy H", BERLIN, false, Overlap.ORDER);
+        EventTimes times =
+                new EventTimes(List.of("day", "hour"), TimeFormat.of("dd.MM.yyyy H"), BERLIN, false, Overlap.ORDER);
         CsvRow row = new CsvRow(Map.of("hour", 0, "day", 1), List.of(" 5 ", "01.03.2024"), false);
         assertThat(times.of(row, A, new OverlapOrder()).millis())
                 .isEqualTo(Instant.parse("2024-03-01T04:00:00Z").toEpochMilli());
     }
 
-    @ParameterizedTest
-    @CsvSource({"dd.MM", "HH:mm", "foo", "'yyyy", "yyyy MM"})
-    void shouldRefuseFormatsThatGiveNoDate(String format) {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> EventTimes.of(List.of("x"), format, BERLIN, false, Overlap.ORDER));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"yyyy-MM-dd hh:mm", "yyyy-MM-dd mm:ss"})
-    void shouldRefuseFormatsThatWouldMakeEveryTimeMidnight(String format) {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> EventTimes.of(List.of("x"), format, BERLIN, false, Overlap.ORDER))
-                .withMessageContaining("write the hour as HH");
-    }
-
     private static EventTimes.EventTime time(String format, String text) throws BadLineException {
-        EventTimes times = EventTimes.of(List.of("x"), format, BERLIN, false, Overlap.ORDER);
+        EventTimes times = new EventTimes(List.of("x"), TimeFormat.of(format), BERLIN, false, Overlap.ORDER);
         return of(times, A, new OverlapOrder(), text);
     }
 

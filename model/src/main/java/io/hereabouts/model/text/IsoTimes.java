@@ -1,4 +1,4 @@
-package io.hereabouts.replay;
+package io.hereabouts.model.text;
 
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reads a date with a time of day as programs write ISO 8601: with or without hyphens and colons, with {@code T} or a
- * space (RFC 3339 §5.6), with a decimal point or comma, and with an optional offset. No state.
+ * space (RFC 3339 §5.6), with a decimal point or comma, and with an optional offset. Between 8 digits of a date and 6
+ * of a time, the {@code T} may be left out, and milliseconds may follow directly: {@code 20240301101500250}. No state.
  */
 final class IsoTimes {
 
@@ -20,6 +21,8 @@ final class IsoTimes {
                     + "(?: ?(?<offset>Z|UTC|[+-][\\d:]{2,8})(?:\\[[^]]+])?)?",
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern DIGITS_ONLY = Pattern.compile("(\\d{8})(\\d{6})(\\d{3})?(?!\\d)");
+
     private IsoTimes() {}
 
     /**
@@ -28,7 +31,7 @@ final class IsoTimes {
      * @throws DateTimeException if it is no such time
      */
     static TemporalAccessor parse(String text) {
-        Matcher time = TIME.matcher(text);
+        Matcher time = TIME.matcher(withSeparators(text));
         if (!time.matches()) {
             throw new DateTimeException("not ISO 8601: " + text);
         }
@@ -40,6 +43,11 @@ final class IsoTimes {
             return local;
         }
         return local.atZone(Character.isLetter(offset.charAt(0)) ? ZoneOffset.UTC : ZoneOffset.of(offset));
+    }
+
+    private static String withSeparators(String text) {
+        Matcher digits = DIGITS_ONLY.matcher(text);
+        return digits.lookingAt() ? digits.replaceFirst(digits.group(3) == null ? "$1T$2" : "$1T$2.$3") : text;
     }
 
     private static int field(Matcher time, int group) {
