@@ -16,8 +16,13 @@ import java.util.function.ToIntFunction;
  *
  * @param passes how often the expression may read a value as large as the message
  * @param resultSize the largest size of the result, as a multiple of the size of the message
+ * @param textSize the same for only the characters in the result. It is smaller for the result of {@code split},
+ *     where each character can become a value of its own.
  */
-record EvaluationCost(long passes, long resultSize) {
+record EvaluationCost(long passes, long resultSize, long textSize) {
+
+    /** A value in a list costs as much as this many characters. */
+    private static final int SIZE_OF_VALUE = Language.MAX_SIZE / Language.MAX_VALUES;
 
     private static final Set<CelKind> FIXED_SIZE = EnumSet.of(
             CelKind.BOOL, CelKind.INT, CelKind.UINT, CelKind.DOUBLE, CelKind.TIMESTAMP, CelKind.DURATION, CelKind.TYPE);
@@ -31,18 +36,24 @@ record EvaluationCost(long passes, long resultSize) {
             CelNavigableExpr node, CelAbstractSyntaxTree tree, ToIntFunction<CelExpr.CelCall> passesOfCall) {
         long passes = 0;
         long size = node.getKind() == CelExpr.ExprKind.Kind.IDENT ? 1 : 0;
+        long text = size;
         for (CelNavigableExpr child : node.children().toList()) {
             EvaluationCost operand = of(child, tree, passesOfCall);
             passes += operand.passes;
             size += operand.resultSize;
+            text += operand.textSize;
+        }
+        if (node.expr().callOrDefault().function().equals("split")) {
+            size = text * SIZE_OF_VALUE;
         }
         passes += switch (node.getKind()) {
             case CALL -> size * passesOfCall.applyAsInt(node.expr().call());
             case IDENT, SELECT -> 0;
             default -> size;
         };
-        boolean hasFixedSize =
-                FIXED_SIZE.contains(tree.getTypeOrThrow(node.id()).kind());
-        return new EvaluationCost(passes, hasFixedSize ? 0 : size);
+        CelKind kind = tree.getTypeOrThrow(node.id()).kind();
+        return FIXED_SIZE.contains(kind)
+                ? new EvaluationCost(passes, 0, 0)
+                : new EvaluationCost(passes, kind == CelKind.STRING ? text : size, text);
     }
 }

@@ -16,6 +16,8 @@ import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
+import dev.cel.extensions.CelExtensions;
+import dev.cel.extensions.CelStringExtensions;
 import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelFunctionBinding;
@@ -62,11 +64,14 @@ final class Language {
     /** The limit of {@link EvaluationCost#passes}. It allows the largest pattern beside many comparisons. */
     private static final int MAX_PASSES = 2 * MAX_INSTRUCTIONS;
 
+    /** If it finds a match at every character, {@code replace} takes as long as this many passes. */
+    private static final int REPLACE_PASSES = 8;
+
     /** About the time for one instruction of a regular expression and one character, which is the slowest step. */
     private static final int NANOS_PER_STEP = 20;
 
     /** @param passes see {@link EvaluationCost#passes} */
-    record Compiled(CelRuntime.Program program, long passes) {
+    record Compiled(CelRuntime.Program program, long passes, CelType resultType) {
 
         /** Estimates the most CPU time of an evaluation whose largest variable has {@code size} bytes. */
         long worstCaseNanos(int size) {
@@ -94,6 +99,15 @@ final class Language {
             "_%_",
             (a, b) -> a % b);
 
+    /** The functions of CEL's extension for strings that take linear time, given {@link #checkStringFunctions}. */
+    private static final CelStringExtensions STRING_FUNCTIONS = CelExtensions.strings(
+            CelStringExtensions.Function.SPLIT,
+            CelStringExtensions.Function.REPLACE,
+            CelStringExtensions.Function.SUBSTRING,
+            CelStringExtensions.Function.TRIM,
+            CelStringExtensions.Function.LOWER_ASCII,
+            CelStringExtensions.Function.UPPER_ASCII);
+
     private final String input;
     private final Cel cel;
 
@@ -112,6 +126,8 @@ final class Language {
                         .maxExpressionCodePointSize(MAX_LENGTH)
                         .maxParseRecursionDepth(MAX_DEPTH)
                         .build())
+                .addCompilerLibraries(STRING_FUNCTIONS)
+                .addRuntimeLibraries(STRING_FUNCTIONS)
                 .setStandardMacros(CelStandardMacro.HAS)
                 .setStandardFunctions(CelStandardFunctions.newBuilder()
                         .excludeFunctions(CelStandardFunctions.StandardFunction.CONTAINS)
@@ -155,9 +171,14 @@ final class Language {
         }
         try {
             CelAbstractSyntaxTree tree = cel.compile(expression).getAst();
-            callsOf("duration", tree).forEach(call -> literalArgument(call, tree.getSource()));
+            callsOf("duration", tree).forEach(call -> lastLiteral(call, tree.getSource()));
+            checkStringFunctions(tree);
             Map<CelExpr.CelCall, Integer> instructionsOfCall = checkPatterns(tree);
-            long passes = EvaluationCost.of(tree, call -> instructionsOfCall.getOrDefault(call, 1))
+            long passes = EvaluationCost.of(
+                            tree,
+                            call -> call.function().equals("replace")
+                                    ? REPLACE_PASSES
+                                    : instructionsOfCall.getOrDefault(call, 1))
                     .passes();
             if (passes > MAX_PASSES) {
                 throw invalid(
@@ -165,7 +186,7 @@ final class Language {
                         "the expression may read " + input + " " + passes + " times, the limit is " + MAX_PASSES
                                 + "; join fewer values with +, or use shorter patterns");
             }
-            return new Compiled(cel.createProgram(tree), passes);
+            return new Compiled(cel.createProgram(tree), passes, tree.getResultType());
         } catch (CelValidationException e) {
             CelIssue first = e.getErrors().get(0);
             throw invalid(first.getSourceLocation().getColumn(), first.getMessage());
@@ -186,13 +207,40 @@ final class Language {
     private record Literal(String text, int column) {}
 
     /** Parsing a pattern or a duration takes more than linear time, so neither may come from a message. */
-    private static Literal literalArgument(CelExpr.CelCall call, CelSource source) {
-        CelExpr argument = call.args().get(call.args().size() - 1);
+    private static Literal lastLiteral(CelExpr.CelCall call, CelSource source) {
+        return literal(call, call.args().size() - 1, source);
+    }
+
+    private static Literal literal(CelExpr.CelCall call, int index, CelSource source) {
+        CelExpr argument = call.args().get(index);
         int column = source.getPositionsMap().getOrDefault(argument.id(), 0);
         if (argument.constantOrDefault().getKind() != CelConstant.Kind.STRING_VALUE) {
             throw invalid(column, "the argument of " + call.function() + " must be a string literal");
         }
         return new Literal(argument.constant().stringValue(), column);
+    }
+
+    /** A long search string could take quadratic time, and nested replacements could grow a string exponentially. */
+    private static void checkStringFunctions(CelAbstractSyntaxTree tree) {
+        callsOf("split", tree).forEach(call -> searchString(call, tree.getSource()));
+        for (CelExpr.CelCall call : callsOf("replace", tree)) {
+            Literal search = searchString(call, tree.getSource());
+            Literal replacement = literal(call, 1, tree.getSource());
+            if (replacement.text.length() > search.text.length()) {
+                throw invalid(replacement.column, "a replacement must not be longer than the text that it replaces");
+            }
+        }
+    }
+
+    private static Literal searchString(CelExpr.CelCall call, CelSource source) {
+        Literal search = literal(call, 0, source);
+        if (search.text.isEmpty() || search.text.length() > Substrings.SHORT_SUBSTRING) {
+            throw invalid(
+                    search.column,
+                    "the first argument of " + call.function() + " must have 1 to " + Substrings.SHORT_SUBSTRING
+                            + " characters");
+        }
+        return search;
     }
 
     /** Returns the number of RE2 instructions for each call of {@code matches}. */
@@ -201,7 +249,7 @@ final class Language {
         long foldedRanges = 0;
         int instructions = 0;
         for (CelExpr.CelCall call : callsOf("matches", tree)) {
-            Literal pattern = literalArgument(call, tree.getSource());
+            Literal pattern = lastLiteral(call, tree.getSource());
             if (IGNORE_CASE.matcher(pattern.text).find()) {
                 foldedRanges += WIDE_RANGE.matcher(pattern.text).results().count();
             }

@@ -4,7 +4,7 @@ package io.hereabouts.schemas.expression;
 final class Substrings {
 
     /** Up to this length of the substring, the JDK's search is fast on any input. */
-    private static final int SHORT_SUBSTRING = 16;
+    static final int SHORT_SUBSTRING = 16;
 
     private Substrings() {}
 

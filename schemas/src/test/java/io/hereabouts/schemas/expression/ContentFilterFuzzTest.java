@@ -53,6 +53,8 @@ class ContentFilterFuzzTest {
                 arguments("size(" + repeated("payload", "+", 30) + ")>0", LONG_LIST),
                 arguments(repeated("double(payload)<0", "||", 100), '"' + "1".repeat(65_000) + '"'),
                 arguments(repeated("duration(payload)<duration('0s')", "||", 55), '"' + "1s".repeat(32_000) + '"'),
+                arguments(repeated("'b' in payload.split('a')", "||", 32), LONG_STRING),
+                arguments("payload" + ".replace('a','b').replace('b','a')".repeat(10) + "==''", LONG_STRING),
                 arguments("(".repeat(1_000) + "'".repeat(1_000), "[".repeat(65_000)),
                 arguments(repeated("[[[[[{1:[]}]]]]]", "+", 25) + "==[]", "1"));
     }

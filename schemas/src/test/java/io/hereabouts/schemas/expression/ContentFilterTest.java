@@ -50,6 +50,11 @@ class ContentFilterTest {
         'a' in payload.tags && payload.car.electric && payload.none == null; TRUE
         topic.matches('^a/.$') && entity.startsWith('bus/') && properties.k == 'first'; TRUE
         has(payload.height) && payload.height > 2; FALSE
+        topic.split('/')[1] == 'b' && 'bus' in entity.split('/') && entity.substring(4) == '7'; TRUE
+        double(' 1,5 '.trim().replace(',', '.')) == 1.5 && topic.upperAscii().lowerAscii() == topic; TRUE
+        topic.split('/')[2] == ''; FAILED
+        topic.substring(2, 9) == ''; FAILED
+        payload.speed.split('.')[0] == '57'; FAILED
         payload.height > 2; FAILED
         payload.tags > 2; FAILED
         payload.speed; FAILED
@@ -65,6 +70,16 @@ class ContentFilterTest {
         String sum = "payload.ratio + ".repeat(20) + "1 == 11";
 
         assertThat(test(comparisons + sum, JSON)).isEqualTo(ContentFilter.Verdict.TRUE);
+    }
+
+    @Test
+    void shouldChargeSplitForAValuePerCharacter() {
+        String term = "topic.split('/')[0] == '' || ";
+
+        assertThat(test(term.repeat(30) + "true", JSON)).isEqualTo(ContentFilter.Verdict.TRUE);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ContentFilter.compile(term.repeat(31) + "true"))
+                .withMessageContaining("may read a message 527 times");
     }
 
     @Test
@@ -106,6 +121,11 @@ class ContentFilterTest {
         topic.matches('[ab]{300}'); RE2 instructions
         topic.matches('('); column 15
         topic.matches('(?i)[a-яb-яc-яd-яe-яf-яg-яh-яi-я]'); at most 8 character ranges
+        size(topic.split(entity)) > 1; column 18: the argument of split must be a string literal
+        size(topic.split('')) > 1; must have 1 to 16 characters
+        topic.replace('12345678901234567', '') == ''; must have 1 to 16 characters
+        topic.replace('a', 'aa') == ''; column 20: a replacement must not be longer
+        topic.replace('a', topic) == ''; string literal
         duration(payload.age) > duration('1h'); the argument of duration must be a string literal
         (topic + topic + topic).matches('[ab]{200}'); may read a message 611 times, the limit is 512
         """)
