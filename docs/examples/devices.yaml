@@ -18,6 +18,16 @@ publish:
     entity: 'phone/{user}'
     location: {lon: /lon, lat: /lat, time: /tst, accuracy: /acc}
 
+  # A GPS tracker that sends {"pos": "48.1,11.5", "ts": "20240301101500", "acc": 5}. Inaccurate fixes are no locations.
+  - topic: 'gps/{id}'
+    entity: 'van/{id}'
+    location:
+      when: payload.acc < 100
+      lat: payload.pos.split(',')[0]
+      lon: payload.pos.split(',')[1]
+      time: /ts
+      accuracy: /acc
+
   # The Things Stack, forwarded by an MQTT bridge. The position is from the device's payload formatter.
   - topic: 'v3/+/devices/+/up'
     entity: 'lora/{/end_device_ids/device_id}'

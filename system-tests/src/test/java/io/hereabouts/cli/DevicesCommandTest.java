@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DevicesCommandTest {
 
@@ -25,12 +27,24 @@ class DevicesCommandTest {
         assertThat(Files.readString(Path.of("../docs/guides/devices.md"))).contains("```\n" + result.out() + "```");
     }
 
+    @ParameterizedTest
+    @CsvSource({"5, 0", "3000, 1"})
+    void shouldPrintWhatTheGuideShowsForExpressions(int accuracy, int code) throws IOException {
+        CommandResult result = tryWith(
+                "../docs/examples/devices.yaml",
+                "gps/7",
+                "{\"pos\": \"48.1,11.5\", \"ts\": \"20240301101500\", \"acc\": " + accuracy + "}");
+
+        assertThat(result.code()).isEqualTo(code);
+        assertThat(Files.readString(Path.of("../docs/guides/devices.md"))).contains("```\n" + result.out() + "```");
+    }
+
     @Test
     void shouldSayWhyAValueIsMissing() {
         CommandResult result = tryWith("../docs/examples/devices.yaml", "v3/a/devices/b/up");
 
         assertThat(result.code()).isEqualTo(1);
-        assertThat(result.out()).contains("none: {/end_device_ids/device_id} has no value");
+        assertThat(result.out()).contains("none: /end_device_ids/device_id has no value");
     }
 
     @Test

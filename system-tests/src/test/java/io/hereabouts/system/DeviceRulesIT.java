@@ -132,6 +132,30 @@ class DeviceRulesIT {
     }
 
     @Test
+    void shouldCauseNoEventByAFixThatTheRuleLeavesOut() throws Exception {
+        MqttTestClient events = subscriber("gps/+", "geofence", "CIRCLE (11.5 48.1, 100)", "detect", "enter,exit");
+        MqttTestClient plain = subscriber("gps/+");
+        String fix = "{\"pos\":\"%s\",\"acc\":%d,\"ts\":\"2024030110150%d\"}";
+        String[] fixes = {
+            fix.formatted("48.2,11.5", 5, 0),
+            fix.formatted("48.1,11.5", 3_000, 1),
+            fix.formatted("48.1,11.5", 5, 2),
+            fix.formatted("48.2,11.5", 5, 3)
+        };
+
+        Stream.of(fixes).forEach(payload -> publish("gps/7", payload));
+
+        awaitPayloads(plain, fixes);
+        assertThat(values(plain, "location"))
+                .containsExactly("POINT (11.5 48.2)", "POINT (11.5 48.1)", "POINT (11.5 48.2)");
+        await().until(() -> values(events, "detect").size() == 2);
+        assertThat(values(events, "detect"))
+                .map(event -> event.split(" ", 2)[0])
+                .containsExactly("enter", "exit");
+        assertThat(values(events, "event-time")).containsExactly("2024-03-01T10:15:02Z", "2024-03-01T10:15:03Z");
+    }
+
+    @Test
     void shouldLetUserPropertiesBeatTheRule() throws Exception {
         String topic = "owntracks/bob/pixel";
         String time = "1970-01-01T01:00:01+01:00";

@@ -73,7 +73,12 @@ public final class DevicesCommand {
             TopicName name = InputException.checked("", () -> TopicName.parse(topic));
             RuleReport report = RuleReport.of(
                     read(options.load()),
-                    new DeviceMessage(name.value(), StandardCharsets.UTF_8.encode(payload), client, user));
+                    new DeviceMessage(
+                            name.value(),
+                            StandardCharsets.UTF_8.encode(payload),
+                            client,
+                            user,
+                            System.currentTimeMillis()));
             return findings.report(
                     report,
                     report.lines(),

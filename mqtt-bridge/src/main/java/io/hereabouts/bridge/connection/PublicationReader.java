@@ -107,8 +107,8 @@ final class PublicationReader {
                         .orElse(true)) {
             return null;
         }
-        return file.match(
-                new DeviceMessage(message.topic(), message.payload().asReadOnlyBuffer(), client.id(), client.user()));
+        return file.match(new DeviceMessage(
+                message.topic(), message.payload().asReadOnlyBuffer(), client.id(), client.user(), clock.millis()));
     }
 
     /** Parses the location and the geofence that the message has by its user properties or by its device rule. */

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
-import io.hereabouts.model.text.Decimals;
+import io.hereabouts.schemas.expression.DeviceExpression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -22,35 +22,36 @@ public final class DeviceMessage {
     final String topic;
     final String client;
     final String user;
+    final long arrival;
     private final ByteBuffer payload;
     private @Nullable JsonNode json;
+    private DeviceExpression.@Nullable Input variables;
 
-    /** @param user empty if the client has none */
-    public DeviceMessage(String topic, ByteBuffer payload, String client, String user) {
+    /**
+     * @param user empty if the client has none
+     * @param arrival when the message was received, in milliseconds since 1970
+     */
+    public DeviceMessage(String topic, ByteBuffer payload, String client, String user, long arrival) {
         this.topic = topic;
         this.payload = payload;
         this.client = client;
         this.user = user;
+        this.arrival = arrival;
     }
 
-    /** Returns the string or number at the pointer as text; an empty string if the payload has neither there. */
-    String text(JsonPointer pointer) {
-        JsonNode found = at(pointer);
-        return found.isTextual() || found.isNumber() ? found.asText() : "";
-    }
-
-    /** Returns the number at the pointer, which may be written as a string; NaN if the payload has none there. */
-    double number(JsonPointer pointer) {
-        JsonNode found = at(pointer);
-        if (found.isNumber()) {
-            return found.doubleValue();
+    Object evaluate(DeviceExpression expression) throws MissingValueException {
+        if (variables == null) {
+            variables = new DeviceExpression.Input(topic, payload, client, user);
         }
-        return found.isTextual() && Decimals.isDecimal(found.textValue())
-                ? Double.parseDouble(found.textValue())
-                : Double.NaN;
+        try {
+            return expression.evaluate(variables);
+        } catch (DeviceExpression.FailedException e) {
+            throw new MissingValueException(expression + " failed: " + e.getMessage());
+        }
     }
 
-    private JsonNode at(JsonPointer pointer) {
+    /** Returns the part of the payload at the pointer; a missing node if there is none, or the payload is not JSON. */
+    JsonNode at(JsonPointer pointer) {
         if (json == null) {
             try {
                 json = JSON.readTree(new ByteBufferBackedInputStream(payload.duplicate()));

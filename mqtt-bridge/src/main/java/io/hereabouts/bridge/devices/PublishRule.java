@@ -1,10 +1,7 @@
 package io.hereabouts.bridge.devices;
 
-import com.fasterxml.jackson.core.JsonPointer;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Template;
-import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.util.HashMap;
@@ -12,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,23 +20,22 @@ public final class PublishRule {
     private static final String CLIENT = "clientid";
     private static final String USER = "username";
 
-    /** The smallest timestamp that is read as milliseconds. It is in the year 1973; as seconds it would be in 5138. */
-    private static final double FIRST_MILLIS = 1e11;
-
     /** Receives each value that a rule asks for and that a message lacks. */
     public interface Missing {
         /** @param value {@code entity}, {@code location}, {@code time} or {@code accuracy} */
         void report(String value, String reason);
     }
 
-    private record Pointers(
-            JsonPointer lon, JsonPointer lat, @Nullable JsonPointer time, @Nullable JsonPointer accuracy) {}
+    /** A variable of the template for the entity id. */
+    private interface Variable {
+        String of(Match match) throws MissingValueException;
+    }
 
     private final String path;
     private final TopicPattern topic;
-    private final Map<String, Function<Match, String>> variables = new HashMap<>();
+    private final Map<String, Variable> variables = new HashMap<>();
     private final @Nullable Template entity;
-    private final @Nullable Pointers location;
+    private final @Nullable LocationRule location;
 
     /** Reads a rule. If that records a problem in the file, the rule must not be used. */
     PublishRule(StrictObject written) {
@@ -51,7 +45,7 @@ public final class PublishRule {
         this.topic = pattern.orElseGet(() -> new TopicPattern("#"));
         this.entity = written.parsed("entity", pattern.isPresent() ? this::template : Template::parse)
                 .orElse(null);
-        this.location = written.object("location").map(PublishRule::pointers).orElse(null);
+        this.location = written.object("location").flatMap(LocationRule::read).orElse(null);
         written.refuseUnknownKeys();
     }
 
@@ -63,41 +57,24 @@ public final class PublishRule {
         return template;
     }
 
-    private Function<Match, String> variable(String name) {
-        if (name.startsWith("/")) {
-            JsonPointer pointer = pointer(name);
-            return match -> match.message.text(pointer);
-        }
+    private Variable variable(String name) {
         int index = topic.indexOf(name.replace("...", ""));
         if (index >= 0) {
             return match -> match.levels.get(index);
         }
-        return switch (name) {
-            case CLIENT -> match -> match.message.client;
-            case USER -> match -> match.message.user;
-            default ->
-                throw new IllegalArgumentException("has {" + name
-                        + "}, expected a variable of the topic, {clientid}, {username} or {/json/pointer}");
-        };
-    }
-
-    private static Pointers pointers(StrictObject written) {
-        written.needed("lon");
-        written.needed("lat");
-        Pointers pointers = new Pointers(
-                written.parsed("lon", PublishRule::pointer).orElse(JsonPointer.empty()),
-                written.parsed("lat", PublishRule::pointer).orElse(JsonPointer.empty()),
-                written.parsed("time", PublishRule::pointer).orElse(null),
-                written.parsed("accuracy", PublishRule::pointer).orElse(null));
-        written.refuseUnknownKeys();
-        return pointers;
-    }
-
-    private static JsonPointer pointer(String text) {
-        if (!text.startsWith("/")) {
-            throw new IllegalArgumentException("is '" + text + "', expected a JSON Pointer such as /position/lat");
+        if (name.equals(CLIENT)) {
+            return match -> match.message.client;
         }
-        return JsonPointer.compile(text);
+        if (name.equals(USER)) {
+            return match -> match.message.user;
+        }
+        try {
+            RuleValue value = RuleValue.parse(name);
+            return match -> value.identifier(match.message);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "has {" + name + "}, which is no variable of the topic; " + e.getMessage(), e);
+        }
     }
 
     @Nullable
@@ -138,54 +115,25 @@ public final class PublishRule {
             if (entity == null) {
                 return null;
             }
-            Optional<String> id = entity.tryFill(name -> {
-                String value = Objects.requireNonNull(variables.get(name)).apply(this);
-                if (value.isEmpty()) {
-                    missing.report("entity", "{" + name + "} has no value");
-                    return null;
-                }
-                return value;
-            });
             try {
-                return id.map(EntityId::of).orElse(null);
-            } catch (IllegalArgumentException e) {
+                return EntityId.of(entity.fill(this::variable));
+            } catch (MissingValueException | IllegalArgumentException e) {
                 missing.report("entity", String.valueOf(e.getMessage()));
                 return null;
             }
         }
 
-        /** Returns the location of the message; null if the rule defines none, or the payload has no valid one. */
-        public @Nullable ReportedLocation location(Missing missing) {
-            if (location == null) {
-                return null;
+        private String variable(String name) throws MissingValueException {
+            String value = Objects.requireNonNull(variables.get(name)).of(this);
+            if (value.isEmpty()) {
+                throw RuleValue.noValue("{" + name + "}");
             }
-            double lon = message.number(location.lon());
-            double lat = message.number(location.lat());
-            if (!Location.isValid(lon, lat)) {
-                missing.report(
-                        "location",
-                        "expected JSON with a longitude at " + location.lon() + " and a latitude at " + location.lat());
-                return null;
-            }
-            double metres = location.accuracy() == null ? 0 : message.number(location.accuracy());
-            if (Double.isNaN(metres) || metres < 0) {
-                missing.report("accuracy", "expected metres at " + location.accuracy());
-            }
-            return new ReportedLocation(
-                    new Location(lon, lat),
-                    (float) metres,
-                    location.time() == null ? OptionalLong.empty() : time(location.time(), missing));
+            return value;
         }
 
-        private OptionalLong time(JsonPointer pointer, Missing missing) {
-            double number = message.number(pointer);
-            OptionalLong time = Double.isNaN(number)
-                    ? Timestamps.parse(message.text(pointer))
-                    : Timestamps.inRange(Math.round(number < FIRST_MILLIS ? number * 1_000 : number));
-            if (time.isEmpty()) {
-                missing.report("time", "expected RFC 3339, or seconds or milliseconds since 1970, at " + pointer);
-            }
-            return time;
+        /** Returns the location of the message; null if the rule defines none, or gives none for this message. */
+        public @Nullable ReportedLocation location(Missing missing) {
+            return location == null ? null : location.locate(message, missing);
         }
     }
 }

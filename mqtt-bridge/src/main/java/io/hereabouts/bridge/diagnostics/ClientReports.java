@@ -118,7 +118,9 @@ public final class ClientReports {
         ByteBuffer payload = StandardCharsets.UTF_8.encode(publication.getOrDefault("payload", ""));
         Optional<RuleReport> rule = Optional.ofNullable(publication.get("topic"))
                 .map(TopicName::parse)
-                .map(topic -> RuleReport.of(devices.current(), new DeviceMessage(topic.value(), payload, "", "")))
+                .map(topic -> RuleReport.of(
+                        devices.current(),
+                        new DeviceMessage(topic.value(), payload, "", "", System.currentTimeMillis())))
                 .filter(report -> report.rule() != null);
         Map<String, String> all = new HashMap<>(publication);
         rule.map(RuleReport::entity).ifPresent(entity -> all.putIfAbsent("entity", entity));

@@ -30,6 +30,15 @@ class DeviceRulesFuzzTest {
                 entity: "bus/{path}/{/id}"
                 location: {lon: /pos/0, lat: /pos/1, time: /t, accuracy: /acc}
               - {topic: "+/{clientid}/#", entity: "{/a/b}"}
+              - topic: gps
+                entity: "van/{text.split(';')[0]}"
+                location:
+                  when: "!text.startsWith('#')"
+                  lon: text.split(';')[1]
+                  lat: text.split(';')[2].replace(',', '.')
+                  time: text.split(';')[3]
+                  time-format: ddMMyyHHmmss
+                  time-zone: Europe/Berlin
             """;
 
     static Stream<Arguments> seeds() {
@@ -38,6 +47,9 @@ class DeviceRulesFuzzTest {
         return Stream.of(
                 seed(topic, "{\"id\":7,\"pos\":[13.4,\"52.5\"],\"t\":\"2024-03-01T12:00:00Z\",\"acc\":5}"),
                 seed(topic, "{\"id\":1e999,\"pos\":[180,-90],\"t\":-1e999,\"acc\":1e999}"),
+                seed(topic, "{\"pos\":[1,1],\"t\":\"2024-03-01T12:00:00." + digits + "x\"}"),
+                seed("gps", "7;11.5;48,1;271024023000"),
+                seed("gps", ";".repeat(65_536)),
                 seed("x/client", "{\"a\":{\"b\":\"\\ud800\"}}"),
                 seed("tele/user" + "/a".repeat(32_000) + "/state", "{\"id\":1}"),
                 seed(topic, "{\"pos\":[\"0." + digits + "\",1]}"),
@@ -64,7 +76,8 @@ class DeviceRulesFuzzTest {
             } catch (InvalidDocumentException refused) {
                 return;
             }
-            PublishRule.Match match = rules.match(new DeviceMessage(topic, ByteBuffer.wrap(payload), "client", "user"));
+            PublishRule.Match match =
+                    rules.match(new DeviceMessage(topic, ByteBuffer.wrap(payload), "client", "user", 0));
             if (match != null) {
                 match.entity((value, reason) -> {});
                 match.location((value, reason) -> {});

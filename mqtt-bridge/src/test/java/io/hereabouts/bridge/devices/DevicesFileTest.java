@@ -9,6 +9,7 @@ import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -24,7 +25,7 @@ class DevicesFileTest {
     private static RuleReport report(String yaml, String topic, String payload) throws InvalidDocumentException {
         return RuleReport.of(
                 DevicesFile.parse(yaml, DescriptorLimits.DEFAULT),
-                new DeviceMessage(topic, StandardCharsets.UTF_8.encode(payload), "c1", "ann"));
+                new DeviceMessage(topic, StandardCharsets.UTF_8.encode(payload), "c1", "ann", 0));
     }
 
     private static RuleReport example(String topic, String payload) throws Exception {
@@ -91,7 +92,17 @@ class DevicesFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1700000000", "1700000000000", "\"1700000000\"", "\"2023-11-14T23:13:20+01:00\""})
+    @ValueSource(
+            strings = {
+                "1700000000",
+                "1700000000000",
+                "\"1700000000\"",
+                "1.7e9",
+                "20231114221320",
+                "\"20231114221320\"",
+                "\"2023-11-14T22:13:20+0000\"",
+                "\"2023-11-14T23:13:20+01:00\""
+            })
     void shouldReadTimes(String time) throws Exception {
         assertThat(report(LOCATED, "t", "{\"x\": \"1.5\", \"y\": 2, \"a\": 3, \"t\": " + time + "}"))
                 .isEqualTo(
@@ -99,7 +110,7 @@ class DevicesFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"null", "1e999", "\"today\"", "\"+999999999-01-01T00:00:00Z\""})
+    @ValueSource(strings = {"null", "1e999", "231114221320", "\"today\"", "\"+999999999-01-01T00:00:00Z\""})
     void shouldKeepTheLocationIfItsTimeIsInvalid(String time) throws Exception {
         RuleReport report = report(LOCATED, "t", "{\"x\": 1, \"y\": 2, \"a\": -1, \"t\": " + time + "}");
 
@@ -116,6 +127,116 @@ class DevicesFileTest {
         assertThat(report.entity()).isNull();
         assertThat(report.location()).isNull();
         assertThat(report.missing()).containsOnlyKeys("entity", "location");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        payload.pos.split(',')[1] | payload.pos.split(',')[0] | {"pos": "48.1, 11.5"}
+        text.split(';')[1].replace(',', '.') | text.split(';')[0].replace(',', '.') | 48,1;11,5
+        payload.x / 1e7 | /y | {"x": 115000000, "y": 48.1}
+        11.5 | int(text.substring(0, 2)) + double(text.substring(2)) / 60 | 4806.000
+        """)
+    void shouldComputeAPosition(String lon, String lat, String payload) throws Exception {
+        String yaml = "publish: [{topic: t, location: {lon: \"%s\", lat: \"%s\"}}]".formatted(lon, lat);
+
+        assertThat(report(yaml, "t", payload).location()).isEqualTo("POINT (11.5 48.1)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        payload.imei | {"imei": 356938035643809} | e/356938035643809
+        payload.id.split(':')[1].lowerAscii() | {"id": "urn:AB"} | e/ab
+        username + '-' + clientid + '-' + topic | 1 | e/ann-c1-t
+        /iccid | {"iccid": 8949020000123456789} | e/8949020000123456789
+        payload.iccid | {"iccid": 8949020000123456789} |
+        payload.id | {"id": null} |
+        payload.id | {"id": [1]} |
+        """)
+    void shouldComputeAnEntityUnlessItsIdWouldBeWrong(String value, String payload, String entity) throws Exception {
+        String yaml = "publish: [{topic: t, entity: \"e/{%s}\"}]".formatted(value);
+
+        assertThat(report(yaml, "t", payload).entity()).isEqualTo(entity);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        {"pos": "48.1,11.5", "acc": 3000} | 'when' is false: payload.acc < 100
+        {"pos": "48.1,11.5"} | payload.acc < 100 failed: key 'acc' is not present in map.
+        offline | payload.acc < 100 failed: the payload is not JSON, or has too many values
+        {"pos": "48.1", "acc": 5} | payload.pos.split(',')[1] failed: Index out of bounds: 1
+        {"pos": "48.1,east", "acc": 5} | payload.pos.split(',')[1] is not a number
+        {"pos": "148.1,11.5", "acc": 5} | longitude 11.5 and latitude 148.1 are not degrees of WGS 84
+        """)
+    void shouldKeepTheEntityAndSayWhyThereIsNoLocation(String payload, String reason) throws Exception {
+        RuleReport report = example("gps/7", payload);
+
+        assertThat(report.entity()).isEqualTo("van/7");
+        assertThat(report.location()).isNull();
+        assertThat(report.missing()).isEqualTo(Map.of("location", reason));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        time: "payload.d + payload.t", time-format: ddMMyyHHmmss | 2024-03-01T10:15:00Z
+        time: "payload.d + payload.t", time-format: ddMMyyHHmmss, time-zone: Asia/Shanghai | 2024-03-01T02:15:00Z
+        time: "timestamp('2000-01-01T00:00:00Z') + duration('1h')" | 2000-01-01T01:00:00Z
+        time: "payload.s + 946684800" | 2000-01-01T00:01:00Z
+        time: /s, time-format: epoch-millis | 1970-01-01T00:00:00.060Z
+        """)
+    void shouldComputeATime(String keys, String time) throws Exception {
+        String yaml = "publish: [{topic: t, location: {lon: 1, lat: 2, " + keys + "}}]";
+
+        assertThat(report(yaml, "t", "{\"d\": \"010324\", \"t\": \"101500\", \"s\": 60}")
+                        .time())
+                .isEqualTo(time);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2024-10-27T00:30:00Z", "2024-10-27T01:30:00Z"})
+    void shouldResolveALocalTimeThatComesTwiceByItsArrival(Instant sent) throws Exception {
+        DevicesFile file = DevicesFile.parse(
+                "publish: [{topic: t, location: {lon: 1, lat: 2, time: text, time-zone: Europe/Berlin}}]",
+                DescriptorLimits.DEFAULT);
+        DeviceMessage message = new DeviceMessage(
+                "t", StandardCharsets.UTF_8.encode("2024-10-27 02:30:00"), "", "", sent.toEpochMilli() + 5_000);
+
+        assertThat(RuleReport.of(file, message).time()).isEqualTo(sent.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        when: "payload.acc < < 1" | location.when: column 15
+        when: text | location.when: column 1: expected type 'bool'
+        accuracy: "text.split(',')" | expected a string, a number or a timestamp but found 'list'
+        time: /t, time-format: 'HH:mm' | location.time-format: 'HH:mm' does not give a date
+        time: /t, time-zone: Mars | location.time-zone: 'Mars' is no time zone
+        time: /t, time-format: epoch-millis, time-zone: UTC | location.time-zone: epoch-millis needs none
+        time-format: iso | location.time: is missing
+        """)
+    void shouldRefuseABadLocation(String keys, String problem) {
+        assertThatThrownBy(() -> report("publish: [{topic: t, location: {lon: /x, lat: /y, " + keys + "}}]", "t", ""))
+                .isInstanceOf(InvalidDocumentException.class)
+                .hasMessageContaining(problem);
     }
 
     @Test
@@ -138,7 +259,7 @@ class DevicesFileTest {
                 .hasMessageContainingAll(
                         "line 2: publish[0].topic: has 'x{b}'",
                         "line 4: publish[1].entity: has {c}",
-                        "line 5: publish[1].location.lon: is 'lon', expected a JSON Pointer",
+                        "line 5: publish[1].location.lon: expected a JSON Pointer",
                         "line 5: publish[1].location.lat: is missing",
                         "line 6: publish[2].topc: unknown key",
                         "line 7: publish[3].topic: expected at most one",

@@ -1,0 +1,82 @@
+package io.hereabouts.bridge.devices;
+
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.expression.DeviceExpression;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key {@code location} of a publish rule. Immutable.
+ *
+ * @param when the condition under which the position in a message is a location; null if it always is
+ */
+record LocationRule(
+        @Nullable DeviceExpression when,
+        RuleValue lon,
+        RuleValue lat,
+        @Nullable RuleValue accuracy,
+        @Nullable TimeRule time) {
+
+    /** Reads the rule. If that records a problem in the file, the result is empty or must not be used. */
+    static Optional<LocationRule> read(StrictObject written) {
+        written.require("lon", "lat");
+        DeviceExpression when =
+                written.parsed("when", DeviceExpression::condition).orElse(null);
+        RuleValue lon = written.parsed("lon", RuleValue::parse).orElse(null);
+        RuleValue lat = written.parsed("lat", RuleValue::parse).orElse(null);
+        RuleValue accuracy = written.parsed("accuracy", RuleValue::parse).orElse(null);
+        TimeRule time = TimeRule.read(written).orElse(null);
+        written.refuseUnknownKeys();
+        return lon == null || lat == null
+                ? Optional.empty()
+                : Optional.of(new LocationRule(when, lon, lat, accuracy, time));
+    }
+
+    /** Returns the location of a message; null if {@code when} does not hold, or there is no valid position. */
+    @Nullable
+    ReportedLocation locate(DeviceMessage message, PublishRule.Missing missing) {
+        try {
+            return new ReportedLocation(position(message), metres(message, missing), millis(message, missing));
+        } catch (MissingValueException e) {
+            missing.report("location", e.reason());
+            return null;
+        }
+    }
+
+    private Location position(DeviceMessage message) throws MissingValueException {
+        if (when != null && !Boolean.TRUE.equals(message.evaluate(when))) {
+            throw new MissingValueException("'when' is false: " + when);
+        }
+        double x = lon.number(message);
+        double y = lat.number(message);
+        if (!Location.isValid(x, y)) {
+            throw new MissingValueException("longitude " + x + " and latitude " + y + " are not degrees of WGS 84");
+        }
+        return new Location(x, y);
+    }
+
+    private float metres(DeviceMessage message, PublishRule.Missing missing) {
+        try {
+            double metres = accuracy == null ? 0 : accuracy.number(message);
+            if (metres < 0) {
+                throw new MissingValueException(accuracy + " is negative");
+            }
+            return (float) metres;
+        } catch (MissingValueException e) {
+            missing.report("accuracy", e.reason());
+            return 0;
+        }
+    }
+
+    private OptionalLong millis(DeviceMessage message, PublishRule.Missing missing) {
+        try {
+            return time == null ? OptionalLong.empty() : OptionalLong.of(time.millis(message));
+        } catch (MissingValueException e) {
+            missing.report("time", e.reason());
+            return OptionalLong.empty();
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.hereabouts.bridge.devices;
+
+import io.hereabouts.model.text.TimeFormat;
+import io.hereabouts.runtime.settings.StrictObject;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.TemporalAccessor;
+import java.util.Optional;
+
+/** The keys {@code time}, {@code time-format} and {@code time-zone} of a rule's location. Immutable. */
+record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
+
+    /** Reads the keys; empty if the location has no time, or if a problem with the time was recorded. */
+    static Optional<TimeRule> read(StrictObject location) {
+        TimeFormat format = location.parsed("time-format", TimeFormat::of).orElse(TimeFormat.AUTO);
+        ZoneId zone = location.parsed("time-zone", TimeFormat::zone).orElse(ZoneOffset.UTC);
+        if (location.has("time-format") || location.has("time-zone")) {
+            location.require("time");
+        }
+        if (location.has("time-zone") && !format.hasLocalTimes()) {
+            location.problem("time-zone", format + " needs none");
+        }
+        return location.parsed("time", RuleValue::parse).map(value -> new TimeRule(value, format, zone));
+    }
+
+    /** Returns the time of a message, in milliseconds since 1970. */
+    long millis(DeviceMessage message) throws MissingValueException {
+        String text = value.text(message).strip();
+        TemporalAccessor time;
+        try {
+            time = format.parse(text);
+        } catch (DateTimeException e) {
+            String advice = format == TimeFormat.AUTO ? "; set time-format for other formats" : "";
+            throw new MissingValueException(value + " is '" + text + "', expected " + format + advice);
+        }
+        return time instanceof LocalDateTime local
+                ? nearest(local.atZone(zone), message.arrival)
+                : ((Instant) time).toEpochMilli();
+    }
+
+    /**
+     * Resolves a local time that comes twice, when daylight saving time ends, by the arrival of the message. With a fixed
+     * choice, the fixes of one of the two hours would be an hour late.
+     */
+    private static long nearest(ZonedDateTime time, long arrival) {
+        long earlier = time.withEarlierOffsetAtOverlap().toInstant().toEpochMilli();
+        long later = time.withLaterOffsetAtOverlap().toInstant().toEpochMilli();
+        return Math.abs(later - arrival) < Math.abs(earlier - arrival) ? later : earlier;
+    }
+}
