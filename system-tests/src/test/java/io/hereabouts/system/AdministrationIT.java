@@ -69,6 +69,7 @@ class AdministrationIT {
                   root: {password: '%1$s', roles: [device, operator]}
                   ann: {password: '%1$s', roles: [device]}
                   eve: {password: '%1$s', roles: [confined]}
+                  max: {password: '%1$s', roles: [confined, device]}
                   map: {password: '%1$s', roles: [confined, surveyor]}
                 neighborhoods:
                   area: %2$s
@@ -248,6 +249,28 @@ class AdministrationIT {
                                 "cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "detect", "exit", name, value))
                         .satisfies(refusal -> assertThat(Ack.of(refusal).code()).isEqualTo(0x87)));
         spy.subscribe("cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "detect", "exit", "geofence", "CIRCLE (0 0, 99)");
+    }
+
+    @Test
+    void shouldDeliverAnExitWholeOnlyIfAPlainSubscriptionCouldGetIt() {
+        String[] exits = {"neighborhood", AREA, "neighborhood-id", "area", "detect", "exit"};
+        MqttTestClient confined = client(first, "confined", "eve").connect();
+        confined.subscribe("cars/2", AT_LEAST_ONCE, exits);
+        MqttTestClient office = client(first, "office", "max").connect();
+        office.subscribe("cars/2", AT_LEAST_ONCE, exits);
+        MqttTestClient car = client(first, "leaving", "ann").connect();
+        String time = "2024-03-01T12:00:00Z";
+
+        for (String at : List.of("POINT (0.005 0.005)", "POINT (1 1)")) {
+            car.publish("cars/2", AT_LEAST_ONCE, at, "entity", "car/2", "location", at, "event-time", time);
+        }
+
+        await().untilAsserted(() -> assertThat(office.payloads()).containsExactly("POINT (1 1)"));
+        await().untilAsserted(() -> assertThat(confined.payloads())
+                .containsExactly("{\"event\":\"exit\",\"entity\":\"car/2\",\"time\":\"" + time + "\"}"));
+        assertThat(confined.received().element().getUserProperties().asList())
+                .map(property -> property.getName().toString())
+                .containsExactlyInAnyOrder("entity", "detect", "event-time", "publication-id");
     }
 
     @Test

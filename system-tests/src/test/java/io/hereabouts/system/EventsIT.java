@@ -44,7 +44,7 @@ class EventsIT {
     }
 
     @Test
-    void shouldSendOneCopyForAllEventsAndNothingOfWhatIsOutside() throws Exception {
+    void shouldSendOneWholeCopyForAllEvents() throws Exception {
         MqttTestClient bus = stack.client(stack.kafka.west.port(), "bus");
         bus.blocking().publish(fix("copy", 1).extend().retain(true).build());
         MqttTestClient office = stack.client(stack.kafka.east.port(), "office");
@@ -56,15 +56,25 @@ class EventsIT {
         assertThat(next(office, "enter 1").isRetain()).isFalse();
         assertThat(MqttPackets.payload(next(office, "exit 1", "enter 2"))).isEqualTo("{\"lon\": 2}");
         Mqtt5Publish exit = next(office, "exit 2");
-        assertThat(exit.getPayloadAsBytes()).isEmpty();
-        assertThat(exit.getUserProperties().asList())
-                .map(property -> property.getName().toString())
-                .containsExactlyInAnyOrder("entity", "detect", "event-time", "publication-id");
+        assertThat(MqttPackets.payload(exit)).isEqualTo("{\"lon\": 120}");
+        assertThat(propertyValues(exit, "location")).containsExactly("POINT (120 0)");
+    }
 
-        office.subscribe("copy", QOS_1, "content-filter", "payload.lon == 3");
-        drive(bus, "copy", 2, 3);
-        next(office, "enter 2");
-        assertThat(propertyValues(next(office, "exit 2"), "location")).containsExactly("POINT (3 0)");
+    @Test
+    void shouldLetOnlyInsideExpireWithItsFix() throws Exception {
+        int port = stack.kafka.east.port();
+        MqttTestClient office = stack.subscriber(
+                port, "expiry", "geofence", "CIRCLE (1 0, 100)", "geofence-id", "1", "detect", "enter,inside,exit");
+        MqttTestClient bus = stack.client(port, "bus");
+
+        for (int lon : new int[] {1, 1, 2}) {
+            bus.blocking()
+                    .publish(
+                            fix("expiry", lon).extend().messageExpiryInterval(0).build());
+        }
+
+        next(office, "enter 1", "inside 1");
+        assertThat(next(office, "exit 1").getMessageExpiryInterval()).isEmpty();
     }
 
     @Test

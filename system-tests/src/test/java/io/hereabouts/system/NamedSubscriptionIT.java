@@ -111,13 +111,13 @@ class NamedSubscriptionIT {
         var exits = mosquitto("exits", IN + "depot/exit/bus/#", 1);
 
         publish("bus/7", "here", PARIS);
-        publish("bus/7", "secret", FRANKFURT);
+        publish("bus/7", "away", FRANKFURT);
 
         assertThat(all.join())
                 .isEqualTo(any.join())
                 .containsExactly(
-                        IN + "depot/enter/bus/7=here", IN + "depot/inside/bus/7=here", IN + "depot/exit/bus/7=");
-        assertThat(exits.join()).containsExactly(IN + "depot/exit/bus/7=");
+                        IN + "depot/enter/bus/7=here", IN + "depot/inside/bus/7=here", IN + "depot/exit/bus/7=away");
+        assertThat(exits.join()).containsExactly(IN + "depot/exit/bus/7=away");
     }
 
     @Test

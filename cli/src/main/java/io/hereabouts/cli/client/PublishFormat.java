@@ -13,7 +13,7 @@ final class PublishFormat {
 
     private PublishFormat() {}
 
-    /** Events are always verbose: an exit has no payload. */
+    /** Events are always verbose, because the payload of a fix does not say which event it has caused. */
     static String text(Mqtt5Publish publish, boolean verbose, UserPropertyNames names) {
         String payload = new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
         List<String> events =

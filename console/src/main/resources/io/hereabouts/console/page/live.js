@@ -132,7 +132,7 @@ function take(batch) {
     );
     events = [...news.reverse(), ...events].slice(0, MAX_EVENTS);
     if (news.length) renderEvents();
-    // an exit does not say where to
+    // No further fixes arrive after an exit, so the marker would stay where the thing no longer is.
     for (const [id, { event }] of new Map(news.toReversed().map((each) => [each.entity ?? each.topic, each]))) {
         if (event.startsWith('exit')) things.delete(id);
     }

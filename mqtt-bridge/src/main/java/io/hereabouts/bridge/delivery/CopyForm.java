@@ -1,12 +1,16 @@
 package io.hereabouts.bridge.delivery;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Fixes;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -25,33 +29,57 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Str
                 || PacketSize.utf8(topicPrefix + message.publication().getTopic()) <= Message.MAX_FIELD_BYTES;
     }
 
+    /**
+     * Whether the copy reports a change of state, which no later fix will report again. Such a copy must not expire
+     * with its fix. Only {@code inside} is repeated by each fix.
+     */
+    boolean reportsChange() {
+        return !events.isEmpty() && events.stream().anyMatch(event -> !event.startsWith(Event.INSIDE + " "));
+    }
+
     /** The message as the client gets it. */
     Message apply(Message message, UserPropertyNames properties) {
-        if (topicPrefix.isEmpty() && !redacted) {
+        if (redacted) {
+            return redact(message, properties);
+        }
+        if (topicPrefix.isEmpty()) {
             return message;
         }
         Publication whole = message.publication();
         // Avro's builder would copy the payload.
+        Publication copy = new Publication();
+        copy.getSchema().getFields().forEach(field -> copy.put(field.pos(), whole.get(field.pos())));
+        copy.put("topic", topicPrefix + whole.getTopic());
+        return new Message(message.key(), copy, message.hops(), message.location(), message.geofence());
+    }
+
+    /** The payload repeats the first event, the entity and the time, because MQTT 3 has no user properties. */
+    private Message redact(Message message, UserPropertyNames properties) {
+        Publication whole = message.publication();
+        String time = Timestamps.format(Fixes.timeOf(whole));
+        ObjectNode payload = JsonNodeFactory.instance.objectNode();
+        events.stream().findFirst().ifPresent(event -> payload.put("event", event.split(" ", 2)[0]));
+        if (message.hasEntity()) {
+            payload.put("entity", message.key());
+        }
+        payload.put("time", time);
         Publication copy = new Publication(
                 topicPrefix + whole.getTopic(),
-                redacted ? null : whole.getLocation(),
+                /* location= */ null,
                 whole.getGeofence(),
                 whole.getPublicationId(),
                 whole.getPublisher(),
                 whole.getEdge(),
                 whole.getQos(),
-                !redacted && whole.getRetain(),
+                /* retain= */ false,
                 whole.getEventTime(),
                 whole.getMessageExpiryInterval(),
-                redacted ? null : whole.getPayloadFormatIndicator(),
-                redacted ? null : whole.getContentType(),
-                redacted ? null : whole.getResponseTopic(),
-                redacted ? null : whole.getCorrelationData(),
-                redacted
-                        ? List.of(new UserProperty(properties.eventTime(), Timestamps.format(Fixes.timeOf(whole))))
-                        : whole.getUserProperties(),
-                redacted ? ByteBuffer.allocate(0) : whole.getPayload());
-        return new Message(
-                message.key(), copy, message.hops(), redacted ? null : message.location(), message.geofence());
+                /* payloadFormatIndicator= */ 1,
+                "application/json",
+                /* responseTopic= */ null,
+                /* correlationData= */ null,
+                List.of(new UserProperty(properties.eventTime(), time)),
+                ByteBuffer.wrap(payload.toString().getBytes(StandardCharsets.UTF_8)));
+        return new Message(message.key(), copy, message.hops(), null, message.geofence());
     }
 }

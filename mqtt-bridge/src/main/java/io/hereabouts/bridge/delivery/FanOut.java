@@ -111,7 +111,7 @@ public final class FanOut {
             if (!isLocal(subscription, publication) && tests.passes(subscription, message)) {
                 overlapping
                         .computeIfAbsent(subscription.client(), client -> new Recipients())
-                        .detected(event);
+                        .detected(event, () -> sessions.mayReadTopic(subscription.client(), publication.getTopic()));
             }
         }
         overlapping.forEach((client, matches) -> matches.addTo(recipients, qosFor(client, message)));

@@ -158,8 +158,9 @@ public final class Outboxes {
         if (!recipient.isReproducible() && recipient.qos() > 0) {
             needingCursor.add(outbox.client);
         }
+        RecordRef kept = recipient.form().reportsChange() ? ref.withoutExpiry() : ref;
         // This edge's checkpoint does not cover a copy from catching up, so such a copy must make the outbox lag.
-        outbox.offer(new Copy(ref, recipient, outbox.isCatchingUp() ? Copy.RESTORED : round), message, now);
+        outbox.offer(new Copy(kept, recipient, outbox.isCatchingUp() ? Copy.RESTORED : round), message, now);
     }
 
     /** The edge's Kafka topic was recreated, so its offsets begin again. */

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +37,12 @@ final class Recipients {
         redacted = false;
     }
 
-    /** Adds an event. The client gets events in the order of these calls. */
-    void detected(Detected detected) {
+    /**
+     * Adds an event. The client gets events in the order of these calls.
+     *
+     * @param mayReadTopic whether the client may see the publication even if it is outside the subscription's area
+     */
+    void detected(Detected detected, BooleanSupplier mayReadTopic) {
         Subscription subscription = detected.subscription();
         String name = subscription.name().orElseThrow();
         String prefix = "";
@@ -52,7 +57,7 @@ final class Recipients {
             prefix = TopicName.NAMED + name + "/" + detected.event() + "/";
         }
         add(prefix, subscription).events.add(detected.event() + " " + name);
-        redacted &= !detected.covered();
+        redacted = redacted && !detected.covered() && !mayReadTopic.getAsBoolean();
     }
 
     private Causes add(String prefix, Subscription subscription) {

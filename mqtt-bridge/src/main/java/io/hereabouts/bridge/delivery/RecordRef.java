@@ -29,6 +29,10 @@ public record RecordRef(TopicPartition log, long offset, long appendedAt, long e
         return new RecordRef(new TopicPartition("", 0), -1, publication.getEventTime(), Long.MAX_VALUE, size);
     }
 
+    RecordRef withoutExpiry() {
+        return expiresAt == Long.MAX_VALUE ? this : new RecordRef(log, offset, appendedAt, Long.MAX_VALUE, size);
+    }
+
     /** About how much memory the message takes when it is loaded. */
     int loadedBytes() {
         return size + OVERHEAD_BYTES;

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Which clients are connected, where they are, and whose sessions are catching up. Owned by the edge loop. */
@@ -29,12 +28,21 @@ public final class ClientAttributes {
                 new Abort("bug", ReasonCode.UNSPECIFIED_ERROR, "the session has ended because of an internal error");
     }
 
+    /** What the security file allows a session, also while its client is offline. */
+    public interface Grants {
+        /** See {@link ClientAttributes#mayInspect}. */
+        boolean mayInspect(NeighborhoodId neighborhood);
+
+        /** See {@link ClientAttributes#mayReadTopic}. */
+        boolean mayReadTopic(String topic);
+    }
+
     private final Map<String, Abort> aborted = new HashMap<>();
     private final Map<String, Long> connections = new HashMap<>();
     private final Set<String> catchingUp = new HashSet<>();
     private final Map<String, String> users = new HashMap<>();
     private final Map<String, StoredAdmission> admissions = new HashMap<>();
-    private final Map<String, Predicate<NeighborhoodId>> inspectable = new HashMap<>();
+    private final Map<String, Grants> grants = new HashMap<>();
     private final ClientLocations locations;
 
     public ClientAttributes(ClientLocations locations) {
@@ -79,13 +87,19 @@ public final class ClientAttributes {
 
     /** Whether the client may learn the size and the members of a neighborhood, and the resolver's hints about it. */
     public boolean mayInspect(String client, NeighborhoodId neighborhood) {
-        Predicate<NeighborhoodId> allowed = inspectable.get(client);
-        return allowed == null || allowed.test(neighborhood);
+        Grants ofClient = grants.get(client);
+        return ofClient == null || ofClient.mayInspect(neighborhood);
     }
 
-    /** Sets the rule of {@link #mayInspect} for a session; null removes it. */
-    public void restrictInspection(String client, @Nullable Predicate<NeighborhoodId> allowed) {
-        inspectable.compute(client, (same, before) -> allowed);
+    /** Whether the client could get every message on this topic name by a plain subscription. */
+    public boolean mayReadTopic(String client, String topic) {
+        Grants ofClient = grants.get(client);
+        return ofClient == null ? userOf(client) == null : ofClient.mayReadTopic(topic);
+    }
+
+    /** Sets what the security file allows a session; null removes it. */
+    public void setGrants(String client, @Nullable Grants ofClient) {
+        grants.compute(client, (same, before) -> ofClient);
     }
 
     public boolean isConnected(String client) {

@@ -96,6 +96,13 @@ public final class Acl {
                         && (grant.geofences() || !grant.isOwnMovingStage(neighborhood)));
     }
 
+    /** Whether the client may subscribe to this topic name without a neighborhood. */
+    public boolean mayReadTopic(String topic) {
+        return subscribing.stream()
+                .anyMatch(grant -> grant.within().covers(Optional.empty())
+                        && grant.topics().stream().anyMatch(filter -> filter.matches(topic)));
+    }
+
     /** Whether {@link #maySubscribe} can be true for some neighborhood. It is asked before a SUBSCRIBE is parsed. */
     public boolean hasSubscribeGrantOn(TopicFilter topicFilter, boolean geofence) {
         return subscribeGrants(topicFilter, geofence).findAny().isPresent();

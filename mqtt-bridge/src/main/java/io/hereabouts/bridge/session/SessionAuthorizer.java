@@ -11,6 +11,7 @@ import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ends the sessions that the security file no longer allows: offline sessions whose user has another ACL, and members
  * of groups that are now reserved for others. Sessions are checked when the file changes and when they are restored.
- * Also decides which neighborhoods a session {@linkplain ClientAttributes#mayInspect may inspect}, so it has to be the
- * first session listener. Confined to the edge loop.
+ * Also sets the {@linkplain ClientAttributes.Grants grants} of each session, so it has to be the first session
+ * listener. Confined to the edge loop.
  */
 public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
 
@@ -74,7 +75,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
     @Override
     public void restored(String client) {
-        restrictInspection(client);
+        setGrants(client);
         checkLater(client);
     }
 
@@ -89,23 +90,37 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     /** A session that was restored without an admission has one now. */
     @Override
     public void connected(String client) {
-        restrictInspection(client);
+        setGrants(client);
         checkLater(client);
     }
 
     @Override
     public void removed(String client) {
         outdatedSince.remove(client);
-        table.restrictInspection(client, null);
+        table.setGrants(client, null);
     }
 
-    private void restrictInspection(String client) {
+    private void setGrants(String client) {
         StoredAdmission stored = table.admissionOf(client);
-        security.access()
-                .ifPresent(access -> table.restrictInspection(
-                        client,
-                        neighborhood ->
-                                stored != null && access.mayInspect(Admission.of(client, stored), neighborhood)));
+        security.access().ifPresent(access -> table.setGrants(client, new SessionGrants(access, client, stored)));
+    }
+
+    /** @param stored null if the session's client has to connect first; until then, the session has no grants */
+    private record SessionGrants(AccessControl access, String client, @Nullable StoredAdmission stored)
+            implements ClientAttributes.Grants {
+
+        @Override
+        public boolean mayInspect(NeighborhoodId neighborhood) {
+            return stored != null && access.mayInspect(Admission.of(client, stored), neighborhood);
+        }
+
+        @Override
+        public boolean mayReadTopic(String topic) {
+            return stored != null
+                    && access.reauthorize(Admission.of(client, stored))
+                            .filter(acl -> acl.mayReadTopic(topic))
+                            .isPresent();
+        }
     }
 
     private void checkLater(String client) {
