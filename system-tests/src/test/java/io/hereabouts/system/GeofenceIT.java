@@ -200,6 +200,31 @@ class GeofenceIT {
     }
 
     @Test
+    void shouldLocateNoEntityAtAClientThatHasNamedTwo() {
+        MqttTestClient fenced = subscriber("fenced", "geofence", IN_PARIS);
+        MqttTestClient plain = subscriber("plain");
+        MqttTestClient gateway = clients.add(MqttTestClient.create(stack.west.port(), "gateway"));
+        gateway.blocking()
+                .connectWith()
+                .userProperties(MqttPackets.userProperties("location", PARIS))
+                .willPublish(MqttPackets.message(topic, QOS_1, "will", "entity", "van/1"))
+                .send();
+
+        gateway.publish(topic, QOS_1, "only", "entity", "van/1");
+        gateway.publish(topic, QOS_1, "second", "entity", "van/2");
+        gateway.publish(topic, QOS_1, "first again", "entity", "van/1");
+        gateway.publish(topic, QOS_1, "own");
+        gateway.blocking()
+                .disconnectWith()
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                .send();
+
+        await().untilAsserted(() -> assertThat(plain.payloads()).hasSize(5));
+        publish(END, "location", PARIS);
+        await().untilAsserted(() -> assertThat(fenced.payloads()).containsExactlyInAnyOrder("only", "own", END));
+    }
+
+    @Test
     void shouldSendOneCopyWithAllNamesAndReplaceAFenceUnderItsName() {
         MqttTestClient subscriber = subscriber("s", "geofence", IN_PARIS, "geofence-id", "a");
         subscriber.subscribe(topic, QOS_1, "geofence", "ENVELOPE (0, 5, 50, 45)", "neighborhood-id", "b");
@@ -670,7 +695,9 @@ class GeofenceIT {
         assertThat(publisher
                         .publishAsync(MqttPackets.message(topic, QOS_1, "", "geofence", "AROUND (5)"))
                         .join())
-                .isEqualTo(new Ack(0x83, "geofence: AROUND needs a location, and the client has none"));
+                .isEqualTo(new Ack(
+                        0x83,
+                        "geofence: AROUND needs a location, and the client has none that applies to this message"));
         assertThat(publisher
                         .publishAsync(MqttPackets.message(topic, QOS_1, "", "geofence", "ENTITY (x)"))
                         .join())

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.kafka.Keys;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -37,6 +38,8 @@ final class ConnectionLocation {
     // The following fields are guarded by this object's monitor.
     private @Nullable LastLocation last;
     private @Nullable CompletableFuture<Void> scheduled;
+    private @Nullable String firstEntity;
+    private boolean isGateway;
 
     /** Begins with the location in the CONNECT, or else that of the session. Must be called on the edge loop. */
     ConnectionLocation(
@@ -58,13 +61,40 @@ final class ConnectionLocation {
             last = LastLocation.after(last, reported, clock.millis());
         }
         if (last != null) {
-            var unused = subscriptions.move(client.id(), client.connection(), last);
+            var unused = subscriptions.move(client.id(), client.connection(), last.withGateway(false));
         }
     }
 
-    /** Returns the client's location; null if it has none, or if that is older than {@code edge.location-max-age}. */
-    synchronized @Nullable ReportedLocation current() {
-        return last != null && last.isFresh(maxAge, clock.millis()) ? last.reported() : null;
+    /**
+     * Records that the connection has named an entity, in its will or in a PUBLISH. A connection that names a second
+     * entity belongs to a gateway. Does nothing for the key of a message without an entity.
+     *
+     * @param key the key in the Kafka topic {@code publications}
+     */
+    synchronized void named(String key) {
+        if (isGateway || !Keys.isEntity(key)) {
+            return;
+        }
+        if (firstEntity == null) {
+            firstEntity = key;
+        } else if (!firstEntity.equals(key)) {
+            isGateway = true;
+            if (last != null) {
+                // The edge loop decides where the will is published.
+                var unused = schedule();
+            }
+        }
+    }
+
+    /**
+     * Returns the location for a message without one of its own. The result is null if the client has no location, if
+     * that is older than {@code edge.location-max-age}, or if a gateway forwards the message for an entity.
+     *
+     * @param key a key that was passed to {@link #named}
+     */
+    synchronized @Nullable ReportedLocation forMessage(String key) {
+        boolean applies = !(isGateway && Keys.isEntity(key));
+        return applies && last != null && last.isFresh(maxAge, clock.millis()) ? last.reported() : null;
     }
 
     /** Takes the payload of a PUBLISH to {@link #TOPIC}; see {@link #move}. */
@@ -83,6 +113,10 @@ final class ConnectionLocation {
     /** See {@link SubscriptionService#move}. */
     synchronized CompletableFuture<Void> move(@Nullable ReportedLocation to) {
         last = to == null ? null : LastLocation.after(last, to, clock.millis());
+        return schedule();
+    }
+
+    private synchronized CompletableFuture<Void> schedule() {
         if (scheduled == null) {
             scheduled = loop.compose(this::apply);
         }
@@ -92,7 +126,7 @@ final class ConnectionLocation {
     private CompletableFuture<Void> apply() {
         LastLocation next;
         synchronized (this) {
-            next = last;
+            next = last == null ? null : last.withGateway(isGateway);
             scheduled = null;
         }
         return subscriptions.move(client.id(), client.connection(), next);

@@ -156,7 +156,7 @@ public final class Connections {
                 new ClientConnection.Request(client.id(), packet.cleanStart(), packet.expirySeconds(), identity, will),
                 new Link.Options(packet.receiveMaximum(), packet.maxPacketBytes(), wantsEventTimes, upgradesQos),
                 this::open,
-                (sessionPresent, received) -> accept(client, transport, location, sessionPresent, received),
+                (sessionPresent, received) -> accept(client, transport, location, will, sessionPresent, received),
                 sessions,
                 refusals,
                 loop,
@@ -244,11 +244,15 @@ public final class Connections {
             Client client,
             Transport transport,
             @Nullable ReportedLocation reported,
+            @Nullable ClientWill will,
             boolean sessionPresent,
             ReceivedPublishes received) {
         client.acl().ifPresent(acl -> named.admitted(client.id(), acl));
         var location = new ConnectionLocation(
                 client, reported, config.edgeSettings().locationMaxAge(), subscriptions, loop, clock);
+        if (will != null) {
+            location.named(will.key());
+        }
         var geofences = new GeofenceQuota(openQuota(client), config.names());
         PublishIntake publishes =
                 new InboundPublishes(client, transport, reader, publishing, received, location, geofences, refusals);

@@ -75,16 +75,17 @@ final class InboundPublishes implements PublishIntake {
 
     private CompletableFuture<Void> publish(int packetId, ApplicationMessage message) throws RefusedException {
         PublicationReader.Authorized authorized = reader.authorize(client, message);
+        String key = authorized.key();
+        location.named(key);
         publishing.checkAvailable(message.qos());
         Optional<String> geofence = message.properties().first(reader.names().geofence());
         if (geofence.isPresent()) {
             geofences.parse(geofence.get());
         }
-        String key = authorized.key();
         Placement own = reader.placement(authorized);
         Location ofEntity = publishing.points().of(key);
         Publication publication = reader.record(
-                authorized, own.orAt(ofEntity == null ? location.current() : new ReportedLocation(ofEntity)));
+                authorized, own.orAt(ofEntity == null ? location.forMessage(key) : new ReportedLocation(ofEntity)));
         publishing.checkRetained(client.chargedUser(), key, publication);
         if (own.location() == null || !authorized.isAboutPublisher()) {
             return write(packetId, key, publication);

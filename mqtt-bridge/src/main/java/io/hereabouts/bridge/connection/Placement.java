@@ -87,7 +87,9 @@ record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable 
             return this;
         }
         if (ofClient == null && geofence != null && MessageFences.read(geofence) instanceof Geofence.Around) {
-            throw new RefusedException(Reason.GEOFENCE, "geofence: AROUND needs a location, and the client has none");
+            throw new RefusedException(
+                    Reason.GEOFENCE,
+                    "geofence: AROUND needs a location, and the client has none that applies to this message");
         }
         return ofClient == null ? this : new Placement(ofClient, false, geofence);
     }

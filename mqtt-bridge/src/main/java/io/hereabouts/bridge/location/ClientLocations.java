@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -66,11 +65,14 @@ public final class ClientLocations {
         return index.get(client);
     }
 
-    /** Returns the same location as {@link #of}, with its accuracy and time. */
-    public @Nullable ReportedLocation reportedBy(String client) {
-        return of(client) == null
-                ? null
-                : Objects.requireNonNull(last.get(client)).reported();
+    /**
+     * Returns the same location as {@link #of}, with its accuracy and time.
+     *
+     * @param forEntity whether the location is wanted for a message about an entity; a gateway has none for that
+     */
+    public @Nullable ReportedLocation reportedBy(String client, boolean forEntity) {
+        LastLocation found = of(client) == null ? null : last.get(client);
+        return found == null || (forEntity && found.isGateway()) ? null : found.reported();
     }
 
     /** Whether the client has a location, and the area covers it. */

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param accuracy the accuracy in metres; 0 if it is unknown
  * @param time the time by which {@link FixOrder} has ordered the report; an earlier report does not move the client
+ * @param isGateway whether the client's connection has named several entities, so that the location applies to none of
+ *     them; not stored with the session
  */
-public record LastLocation(Location location, float accuracy, long time, long receivedAt) {
+public record LastLocation(Location location, float accuracy, long time, long receivedAt, boolean isGateway) {
 
     /**
      * Returns the client's location after a report.
@@ -29,7 +31,7 @@ public record LastLocation(Location location, float accuracy, long time, long re
                 : FixOrder.timeOf(dated.getAsLong(), now, /* isLive= */ true, last == null ? 0 : last.time);
         return last != null && last.isNewerThan(time, dated.isPresent())
                 ? last
-                : new LastLocation(report.location(), report.accuracy(), time, now);
+                : new LastLocation(report.location(), report.accuracy(), time, now, /* isGateway= */ false);
     }
 
     private boolean isNewerThan(long other, boolean isDated) {
@@ -43,7 +45,11 @@ public record LastLocation(Location location, float accuracy, long time, long re
 
     /** Creates a location that the security file has pinned. It never becomes too old. */
     public static LastLocation pinned(Location location) {
-        return new LastLocation(location, 0, 0, Long.MAX_VALUE);
+        return new LastLocation(location, 0, 0, Long.MAX_VALUE, /* isGateway= */ false);
+    }
+
+    public LastLocation withGateway(boolean is) {
+        return is == isGateway ? this : new LastLocation(location, accuracy, time, receivedAt, is);
     }
 
     /** Returns the location with its date, or else with the time of its receipt. A pinned location has no time. */
@@ -64,7 +70,11 @@ public record LastLocation(Location location, float accuracy, long time, long re
                 ? stored.getTime()
                 : FixOrder.timeOf(stored.getTime(), stored.getReceivedAt(), /* isLive= */ false, 0);
         return new LastLocation(
-                new Location(stored.getLon(), stored.getLat()), stored.getAccuracy(), time, stored.getReceivedAt());
+                new Location(stored.getLon(), stored.getLat()),
+                stored.getAccuracy(),
+                time,
+                stored.getReceivedAt(),
+                /* isGateway= */ false);
     }
 
     public StoredLocation toRecord() {

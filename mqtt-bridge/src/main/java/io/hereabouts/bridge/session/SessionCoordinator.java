@@ -150,8 +150,8 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
     }
 
     @Override
-    public @Nullable ReportedLocation locationOf(String client) {
-        return table.locations().reportedBy(client);
+    public @Nullable ReportedLocation locationOf(String client, boolean forEntity) {
+        return table.locations().reportedBy(client, forEntity);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.kafka.Keys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,9 +35,13 @@ public final class Wills {
 
     /** The sessions that the wills belong to. */
     public interface Owner {
-        /** Returns the client's last reported location, or null if there is none. */
+        /**
+         * Returns the client's last reported location, or null if there is none.
+         *
+         * @param forEntity whether the will is about an entity; the location of a gateway applies to no entity
+         */
         @Nullable
-        ReportedLocation locationOf(String client);
+        ReportedLocation locationOf(String client, boolean forEntity);
 
         /**
          * Stores the session and then runs the task. Calls {@link Wills#suspend} first if another edge has claimed it.
@@ -212,7 +217,7 @@ public final class Wills {
 
     private void confirmAndPublish(Entry entry) {
         // The location is copied now, because it is removed when the session ends.
-        entry.will = entry.will.at(owner.locationOf(entry.client));
+        entry.will = entry.will.at(owner.locationOf(entry.client, Keys.isEntity(entry.will.key())));
         setState(entry, State.CONFIRMING);
         owner.whenStored(entry.client, () -> {
             if (entry.state == State.CONFIRMING) {

@@ -37,7 +37,7 @@ class WillsTest implements Wills.Owner {
     private Executor commits = Runnable::run;
 
     @Override
-    public @Nullable ReportedLocation locationOf(String client) {
+    public @Nullable ReportedLocation locationOf(String client, boolean forEntity) {
         return null;
     }
 
