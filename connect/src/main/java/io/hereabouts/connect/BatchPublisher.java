@@ -60,6 +60,7 @@ final class BatchPublisher implements AutoCloseable {
     private final DeadLetterWriter deadLetters;
     private final Counter published;
     private final Counter tombstones;
+    private final Counter withoutFix;
 
     private final Deque<ConsumerRecord<byte[], byte[]>> unmapped = new ArrayDeque<>();
     private final List<RecordMapper.Mapped> good = new ArrayList<>();
@@ -78,6 +79,7 @@ final class BatchPublisher implements AutoCloseable {
                 producer, topics.deadLetters(), metrics, "hereabouts.source.dead.letters", REASONS);
         this.published = metrics.counter("hereabouts.source.published");
         this.tombstones = metrics.counter("hereabouts.source.tombstones");
+        this.withoutFix = metrics.counter("hereabouts.source.no.fix");
     }
 
     void add(List<ConsumerRecord<byte[], byte[]>> records) {
@@ -157,6 +159,8 @@ final class BatchPublisher implements AutoCloseable {
             throw e;
         }
         published.increment(good.size());
+        withoutFix.increment(
+                (double) good.stream().filter(RecordMapper.Mapped::isNoFix).count());
         good.clear();
     }
 

@@ -3,6 +3,7 @@ package io.hereabouts.replay;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.replay.BadLineException.Kind;
 import io.hereabouts.schemas.avro.Publication;
@@ -31,8 +32,12 @@ public final class RecordMapper {
     private final OverlapOrder overlaps = new OverlapOrder();
     private final Map<Integer, PublicationIds> idsByPartition = new HashMap<>();
 
-    /** A publication, and the entity that it is about. */
-    public record Mapped(EntityId entity, Publication publication) {}
+    /**
+     * A publication, and the entity that it is about.
+     *
+     * @param isNoFix whether the publication has no location because that of the record is 0,0
+     */
+    public record Mapped(EntityId entity, Publication publication, boolean isNoFix) {}
 
     /** A mapper for a mapping from {@link Mapping#parseForRecords}. */
     public RecordMapper(Mapping mapping) {
@@ -58,11 +63,13 @@ public final class RecordMapper {
                 .computeIfAbsent(record.partition(), partition -> new PublicationIds(record.topic() + "-" + partition))
                 .of(record.offset(), entity, topic, json);
         String payload = mapping.payload().of(row, time);
+        Location location = mapping.locationOf(row);
+        boolean isNoFix = location != null && location.isNoFix();
         Publication publication = new Reading(
-                        time, 0, record.offset(), entity, topic, id, payload, mapping.locationOf(row))
+                        time, 0, record.offset(), entity, topic, id, payload, isNoFix ? null : location)
                 .publication(mapping, PUBLISHER, properties);
         requireShort("payload", publication.getPayload().remaining());
-        return new Mapped(entity, publication);
+        return new Mapped(entity, publication, isNoFix);
     }
 
     private static void requireShort(String what, int bytes) throws BadLineException {

@@ -154,6 +154,10 @@ final class RowReader implements Readings {
         if (time.warning() != null) {
             listener.warning(file, lines.number(), time.warning());
         }
+        if (location != null && location.isNoFix()) {
+            listener.warning(file, lines.number(), RowWarning.NO_FIX);
+            location = null;
+        }
         String id = ids.of(lines.number(), entity, topic, line);
         return new Reading(time.millis(), index, lines.number(), entity, topic, id, payload, location);
     }

@@ -7,6 +7,7 @@ public enum RowWarning {
     OVERLAP_EARLIER("its local time comes twice, the earlier is taken"),
     OVERLAP_LATER("its local time comes twice, the later is taken"),
     GAP_SHIFTED("its local time does not exist, it is shifted by the gap"),
+    NO_FIX("its location is 0,0, which means no fix; it is sent without a location"),
     OUT_OF_ORDER("is earlier than a row before it, it is sent at once");
 
     private final String text;

@@ -62,6 +62,16 @@ class RecordMapperTest {
                         "format: expected none", "fileName: goes with files only", "entity: is missing");
     }
 
+    @Test
+    void shouldTakeZeroZeroForNoLocation() throws Exception {
+        String located = KEYED.replaceFirst("\\{", "{\"location\": {\"lon\": \"x\", \"lat\": \"y\"},");
+
+        assertThat(map(located, 0, 0, "d1", "{\"x\": 0, \"y\": 0.0}").getLocation())
+                .isNull();
+        assertThat(map(located, 0, 0, "d1", "{\"x\": 0, \"y\": 51.5}").getLocation())
+                .isNotNull();
+    }
+
     private static Publication map(String mapping, int partition, long offset, @Nullable String key, String value)
             throws Exception {
         byte[] json = value.getBytes(StandardCharsets.UTF_8);

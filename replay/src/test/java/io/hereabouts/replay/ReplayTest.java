@@ -54,13 +54,18 @@ class ReplayTest extends InMemoryReplay {
                 "A;01.03.2024;0;1;1;x;13,4;52,5",
                 "A;01.03.2024;1;1;1;x;;",
                 "A;01.03.2024;2;1;1;x;13,4;",
-                "A;01.03.2024;3;1;1;x;52,5;113,4");
+                "A;01.03.2024;3;1;1;x;52,5;113,4",
+                "A;01.03.2024;4;1;1;x;0,0;-0",
+                "A;01.03.2024;5;1;1;x;0;51,5");
 
-        run(config(file, MAPPING.replaceFirst("\\{", "{\"location\": {\"lon\": \"x\", \"lat\": \"y\"},")));
+        ReplayReport report =
+                run(config(file, MAPPING.replaceFirst("\\{", "{\"location\": {\"lon\": \"x\", \"lat\": \"y\"},")));
 
         assertThat(sink.sent)
                 .extracting(sent -> sent.publication().getLocation())
-                .containsExactly(new LonLat(13.4, 52.5, 0f, true, null), null);
+                .containsExactly(
+                        new LonLat(13.4, 52.5, 0f, true, null), null, null, new LonLat(0.0, 51.5, 0f, true, null));
+        assertThat(report.warnings()).isEqualTo(Map.of("no_fix", 1L));
         assertThat(bad)
                 .satisfiesExactly(
                         line -> assertThat(line).contains(":4 ", "y is null, expected degrees"),

@@ -140,10 +140,14 @@ class RealTracksIT {
         Path austin = data.get().resolve("tracks/austin");
         List<PhysicalEntity> districts = districts(austin.resolve("council-districts.geojson.gz"));
         List<String[]> positions = rows(austin.resolve("buses-2017-03-21.csv.gz")).stream()
-                .filter(row -> Double.parseDouble(row[5]) != 0)
                 .sorted(Comparator.comparing(row -> row[1]))
                 .toList();
-        Map<String, List<String>> expected = eventsByPostgis(positions, districts);
+        Map<String, List<String>> expected = eventsByPostgis(
+                // The replay gets the three positions at 0,0 too. They must cause no events.
+                positions.stream()
+                        .filter(row -> Double.parseDouble(row[5]) != 0)
+                        .toList(),
+                districts);
         int total = expected.values().stream().mapToInt(List::size).sum();
         assertThat(total).isEqualTo(4_324 + 3_997);
 

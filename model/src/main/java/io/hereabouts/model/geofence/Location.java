@@ -53,6 +53,11 @@ public final class Location {
         return Math.abs(lon) <= 180 && Math.abs(lat) <= 90;
     }
 
+    /** Whether this is exactly 0° 0°, which many GPS receivers report while they have no fix. */
+    public boolean isNoFix() {
+        return lon == 0 && lat == 0;
+    }
+
     public double lon() {
         return lon;
     }

@@ -190,7 +190,7 @@ public final class GeofenceCodec {
      * Reads the payload of a PUBLISH to {@code hereabouts/location}: nothing, what {@link #readLocation} reads, or a
      * message of OwnTracks.
      *
-     * @return empty for a message of OwnTracks that is about something else
+     * @return empty for a message of OwnTracks that is about something else, or that has {@linkplain Location#isNoFix no fix}
      */
     public static Optional<Report> readReport(String payload) {
         if (payload.isEmpty()) {
@@ -209,8 +209,13 @@ public final class GeofenceCodec {
                 || !(seconds.isMissingNode() || (seconds.isNumber() && Math.abs(seconds.doubleValue()) < 1e15))) {
             throw new IllegalArgumentException("expected numbers in lon, lat and tst");
         }
+        var location =
+                new Location(json.path("lon").doubleValue(), json.path("lat").doubleValue());
+        if (location.isNoFix()) {
+            return Optional.empty();
+        }
         return Optional.of(new Report(new ReportedLocation(
-                new Location(json.path("lon").doubleValue(), json.path("lat").doubleValue()),
+                location,
                 json.path("acc").floatValue(),
                 seconds.isNumber()
                         ? OptionalLong.of(Math.round(seconds.doubleValue() * 1_000))

@@ -117,6 +117,8 @@ class GeofenceCodecTest {
                 .contains(new GeofenceCodec.Report(
                         new ReportedLocation(new Location(13.4, 52.5), 12, OptionalLong.of(1_700_000_000_000L))));
         assertThat(GeofenceCodec.readReport("{\"_type\":\"lwt\"}")).isEmpty();
+        assertThat(GeofenceCodec.readReport("{\"_type\":\"location\",\"lon\":0,\"lat\":0}"))
+                .isEmpty();
         assertThat(GeofenceCodec.readReport("")).contains(new GeofenceCodec.Report(null));
         assertThat(GeofenceCodec.readReported("geo:52.5,13.4,30;u=7.5").accuracy())
                 .isEqualTo(7.5f);
