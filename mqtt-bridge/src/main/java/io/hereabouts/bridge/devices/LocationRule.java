@@ -55,7 +55,11 @@ record LocationRule(
         if (!Location.isValid(x, y)) {
             throw new MissingValueException("longitude " + x + " and latitude " + y + " are not degrees of WGS 84");
         }
-        return new Location(x, y);
+        var position = new Location(x, y);
+        if (position.isNoFix()) {
+            throw new MissingValueException("the position is 0,0, which means that the device has no fix");
+        }
+        return position;
     }
 
     private float metres(DeviceMessage message, PublishRule.Missing missing) {

@@ -177,6 +177,7 @@ class DevicesFileTest {
         offline | payload.acc < 100 failed: the payload is not JSON, or has too many values
         {"pos": "48.1", "acc": 5} | payload.pos.split(',')[1] failed: Index out of bounds: 1
         {"pos": "48.1,east", "acc": 5} | payload.pos.split(',')[1] is not a number
+        {"pos": "0.0,-0", "acc": 5} | the position is 0,0, which means that the device has no fix
         {"pos": "148.1,11.5", "acc": 5} | longitude 11.5 and latitude 148.1 are not degrees of WGS 84
         """)
     void shouldKeepTheEntityAndSayWhyThereIsNoLocation(String payload, String reason) throws Exception {
