@@ -17,6 +17,10 @@
       <artifactId>hereabouts-resolver</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-replay</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>

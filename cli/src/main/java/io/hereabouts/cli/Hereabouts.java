@@ -47,6 +47,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ComponentCommand.Router.class,
             ComponentCommand.Resolver.class,
             ComponentCommand.Edge.class,
+            ComponentCommand.Tracker.class,
             ComponentCommand.Console.class,
             SubCommand.class,
             PubCommand.class,

@@ -6,6 +6,7 @@ import io.hereabouts.replay.PublicationSink;
 import io.hereabouts.replay.PublicationSink.SinkFailedException;
 import io.hereabouts.replay.RecordMapper;
 import io.hereabouts.replay.kafka.KafkaPublicationSink;
+import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
@@ -39,10 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchPublisher implements AutoCloseable {
 
-    private static final String UNDECODABLE = "undecodable";
     private static final String LOOP = "loop";
     private static final List<String> REASONS = Stream.concat(
-                    Stream.of(UNDECODABLE, LOOP), BadLineException.reasons().stream())
+                    Stream.of(DeadLetters.UNDECODABLE, LOOP), BadLineException.reasons().stream())
             .toList();
 
     /** Bounds what a record's headers add to a publication. */
@@ -122,12 +122,12 @@ final class BatchPublisher implements AutoCloseable {
         try {
             good.add(mapper.map(record, decoder.json(record.value()), origins));
         } catch (UndecodableException e) {
-            bad.add(new Bad(record, UNDECODABLE, e.getMessage()));
+            bad.add(new Bad(record, DeadLetters.UNDECODABLE, e.getMessage()));
         } catch (BadLineException e) {
             bad.add(new Bad(record, e.reason(), e.getMessage()));
         } catch (RuntimeException e) {
             // a bug of ours, which a retry would meet again
-            bad.add(new Bad(record, UNDECODABLE, e.toString()));
+            bad.add(new Bad(record, DeadLetters.UNDECODABLE, e.toString()));
         }
     }
 

@@ -15,7 +15,6 @@ import io.hereabouts.router.Routers;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.kafka.TopicWait;
 import io.hereabouts.runtime.ops.Dependency;
-import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.OutageLog;
 import io.hereabouts.runtime.ops.ProcessHealth;
@@ -25,9 +24,11 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import io.hereabouts.tracker.Tracker;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +51,7 @@ public final class Component implements AutoCloseable {
     public enum Kind {
         ROUTER,
         RESOLVER,
+        TRACKER,
         EDGE,
         CONSOLE;
 
@@ -60,7 +62,6 @@ public final class Component implements AutoCloseable {
     }
 
     private static final Duration RETRY = Duration.ofSeconds(1);
-    private static final Duration READY_POLL = Duration.ofMillis(50);
 
     /** Starts the parts of a component, once its endpoint answers. */
     private interface Parts {
@@ -116,6 +117,9 @@ public final class Component implements AutoCloseable {
         if (kind == Kind.CONSOLE) {
             ConsoleConfig.of(settings, wiring.kafka(), Map.of());
         }
+        if (kind == Kind.TRACKER) {
+            wiring.tracker().checkFile();
+        }
         if (kind == Kind.EDGE) {
             try {
                 Listeners.of(settings.mqtt()).requireFree();
@@ -123,7 +127,7 @@ public final class Component implements AutoCloseable {
                 throw new StartException(kind.toString(), e);
             }
         }
-        List<String> checks = kind == Kind.RESOLVER || kind == Kind.CONSOLE
+        List<String> checks = kind == Kind.RESOLVER || kind == Kind.TRACKER || kind == Kind.CONSOLE
                 ? List.of(WorldSource.NAME, kind.toString())
                 : List.of(kind.toString());
         return new Component(checks, settings, waits, component -> {
@@ -184,6 +188,7 @@ public final class Component implements AutoCloseable {
         switch (kind) {
             case ROUTER -> router(wiring);
             case RESOLVER -> resolver(wiring);
+            case TRACKER -> tracker(wiring);
             case EDGE -> edge(wiring);
             case CONSOLE -> console(wiring);
         }
@@ -201,28 +206,14 @@ public final class Component implements AutoCloseable {
         awaitKafka(wiring);
         Connector connector = started.add(config.launch(settings, endpoint.metrics()));
         health.watch(name, connector);
-        awaitReady(connector);
+        List<String> reasons = Readiness.await(connector, startTimeout(), waits);
+        if (!reasons.isEmpty()) {
+            throw new IllegalStateException(
+                    String.join("; ", reasons) + "; waited " + startTimeout().toSeconds() + " s");
+        }
         summary = Optional.of(connector.summary());
         dependencies.addAll(connector.dependencies());
         var unused = connector.end().thenAccept(end::complete);
-    }
-
-    /** What is over within a second is not worth a line. */
-    private void awaitReady(HealthCheck check) throws InterruptedException {
-        long begin = System.nanoTime();
-        List<String> said = List.of();
-        for (List<String> reasons = check.notReady(); !reasons.isEmpty(); reasons = check.notReady()) {
-            Duration waited = Duration.ofNanos(System.nanoTime() - begin);
-            if (check.dead().isPresent() || waited.compareTo(startTimeout()) > 0) {
-                throw new IllegalStateException(
-                        check.dead().orElse(String.join("; ", reasons) + "; waited " + waited.toSeconds() + " s"));
-            }
-            if (waited.compareTo(RETRY) > 0 && !reasons.equals(said)) {
-                reasons.forEach(waits);
-                said = reasons;
-            }
-            TimeUnit.MILLISECONDS.sleep(READY_POLL.toMillis());
-        }
     }
 
     /** It waits for nothing, and logs the outages of its uplink itself. */
@@ -262,6 +253,15 @@ public final class Component implements AutoCloseable {
                     .orElse("its group gave it no partitions within "
                             + startTimeout().toSeconds() + " s"));
         }
+    }
+
+    private void tracker(Wiring wiring) throws Exception {
+        started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
+        Tracker tracker = started.add(
+                Tracker.launch(wiring.tracker(), watchedWorld(wiring).world(), endpoint.metrics()));
+        health.watch(name, tracker);
+        // Restoring a large state can take any time, and a restart would only begin that work again.
+        var unused = Readiness.await(tracker, ChronoUnit.FOREVER.getDuration(), waits);
     }
 
     private void edge(Wiring wiring) throws Exception {

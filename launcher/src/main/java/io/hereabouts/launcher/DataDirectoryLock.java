@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Locks the data directory: two stacks in it would corrupt each other's Kafka log. */
+/** Locks a data directory, because two processes in it would corrupt each other's Kafka log or state store. */
 final class DataDirectoryLock implements AutoCloseable {
 
     private final FileChannel channel;
@@ -21,7 +21,7 @@ final class DataDirectoryLock implements AutoCloseable {
     /**
      * Creates the directory if necessary, and locks it.
      *
-     * @throws IOException if another stack has it, or it cannot be made or written to; the message names the setting
+     * @throws IOException if another process has it, or it cannot be made or written to; the message names the setting
      */
     static DataDirectoryLock acquire(Path directory) throws IOException {
         FileChannel channel = open(directory);
@@ -30,7 +30,7 @@ final class DataDirectoryLock implements AutoCloseable {
         }
         channel.close();
         throw new IOException(directory.toAbsolutePath()
-                + " is the data directory of a stack that runs: stop that one, or set 'data' to another directory");
+                + " is in use by another Hereabouts process: stop that process, or set 'data' to another directory");
     }
 
     private static FileChannel open(Path directory) throws IOException {

@@ -21,6 +21,7 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import io.hereabouts.tracker.Tracker;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ public final class EmbeddedStack implements AutoCloseable {
     private final WorldSource world;
     private final Edge edge;
     private final KafkaPing ping;
+    private final ProcessHealth health;
 
     private EmbeddedStack(
             StackSettings settings,
@@ -55,6 +57,7 @@ public final class EmbeddedStack implements AutoCloseable {
             ProcessHealth health,
             Consumer<String> progress)
             throws StartException {
+        this.health = health;
         try {
             step("settings", () -> requireOrdinary(settings));
             started.add(step("stack", () -> DataDirectoryLock.acquire(settings.data())));
@@ -135,6 +138,21 @@ public final class EmbeddedStack implements AutoCloseable {
     /** The health of a process that is about to start a stack. */
     public static ProcessHealth health() {
         return new ProcessHealth(List.of(WorldSource.NAME, "resolver", "router", "edge"));
+    }
+
+    /**
+     * Starts a tracker on this stack's world, and waits up to two minutes for it to restore its state. The tracker is
+     * closed with the stack. Its timers run only after {@link #serve} has been called.
+     */
+    public Tracker startTracker(MeterRegistry metrics) throws StartException {
+        health.starting("tracker", "is starting");
+        return step("tracker", () -> {
+            started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
+            Tracker tracker = started.add(Tracker.launch(wiring.tracker(), world.world(), metrics));
+            health.watch("tracker", tracker);
+            var unused = Readiness.await(tracker, START_TIMEOUT, reason -> {});
+            return tracker;
+        });
     }
 
     /** Starts the console on this stack's world and edge. It is closed with the stack. */

@@ -12,6 +12,7 @@ import io.hereabouts.runtime.settings.Problems;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.tracker.TrackerConfig;
 
 /**
  * The configuration of each feature, made from the settings that a user writes. Everything that is wrong is reported
@@ -26,6 +27,7 @@ public record Wiring(
         ResolutionLimits resolution,
         PostgisConnection postgis,
         RouterConfig router,
+        TrackerConfig tracker,
         StackSettings settings) {
 
     /** Stands in for the edge's id where its settings are checked before it has one. */
@@ -56,11 +58,12 @@ public record Wiring(
         PostgisConnection postgis =
                 problems.collect(() -> postgis(settings.world().postgis()));
         RouterConfig router = problems.collect(() -> router(settings.router(), kafka, topics));
+        TrackerConfig tracker = problems.collect(() -> TrackerConfig.of(settings, kafka));
         problems.collect(
                 () -> EdgeConfig.of(settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka));
         problems.collect(() -> Settings.opsAddress(settings));
         problems.throwIfAny();
-        return new Wiring(kafka, topics, resolver, resolution, postgis, router, settings);
+        return new Wiring(kafka, topics, resolver, resolution, postgis, router, tracker, settings);
     }
 
     /** What the edge with this id is configured with. */

@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadLetter {
 
-    static final String UNDECODABLE = "undecodable";
-    static final String MISROUTED = "misrouted";
-
     private DeadLetter() {}
 
     static Record<byte[], byte[]> of(

@@ -1,6 +1,7 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.avro.Barrier;
 import io.hereabouts.schemas.avro.Owner;
@@ -108,8 +109,8 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
                 sendApplied(active.interest().edge(), active.requestId(), source, record.timestamp());
             }
         } catch (UndecodableException e) {
-            metrics.deadLetter(DeadLetter.UNDECODABLE);
-            Record<byte[], byte[]> dead = DeadLetter.of(record, source, DeadLetter.UNDECODABLE, e.getMessage());
+            metrics.deadLetter(DeadLetters.UNDECODABLE);
+            Record<byte[], byte[]> dead = DeadLetter.of(record, source, DeadLetters.UNDECODABLE, e.getMessage());
             context.forward(dead.withValue((Object) dead.value()), RouterTopology.DEAD_LETTERS);
         }
     }

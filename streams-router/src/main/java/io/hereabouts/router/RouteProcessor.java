@@ -2,6 +2,7 @@ package io.hereabouts.router;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.index.Matches;
+import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -88,7 +89,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
         try {
             topic = topicRange(entity, framed);
         } catch (UndecodableException e) {
-            deadLetter(publication, source, DeadLetter.UNDECODABLE, e.getMessage());
+            deadLetter(publication, source, DeadLetters.UNDECODABLE, e.getMessage());
             return;
         }
         if (isForget(framed, topic)) {
@@ -102,7 +103,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
         if (!matches.entityKnown() || matches.edges() == 0 || (source.offset() & CHECKED_OFFSETS) == 0) {
             int right = Partitions.partitionOf(entity, generation.partitions());
             if (right != source.partition()) {
-                deadLetter(publication, source, DeadLetter.MISROUTED, "the entity belongs to partition " + right);
+                deadLetter(publication, source, DeadLetters.MISROUTED, "the entity belongs to partition " + right);
                 return;
             }
         }
@@ -146,7 +147,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
                 store.index().lookupForReroute(publication.key(), header.origin(), header.hops(), matches);
             }
         } catch (UndecodableException e) {
-            deadLetter(publication, source, DeadLetter.UNDECODABLE, e.getMessage());
+            deadLetter(publication, source, DeadLetters.UNDECODABLE, e.getMessage());
             return;
         }
         if (matches.edges() == 0) {

@@ -1,6 +1,7 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.index.DirectInterests;
+import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -59,7 +60,7 @@ final class RouterMetrics {
         this.retention = dropped(DropReason.RETENTION);
         this.skipped = registry.counter("hereabouts.router.load.skipped");
         this.died = registry.counter("hereabouts.router.threads.died");
-        List.of(DeadLetter.UNDECODABLE, DeadLetter.MISROUTED).forEach(this::deadLetters);
+        List.of(DeadLetters.UNDECODABLE, DeadLetters.MISROUTED).forEach(this::deadLetters);
         this.loads = registry.timer("hereabouts.router.load");
         gauge(
                 "hereabouts.router.load.remaining",

@@ -18,6 +18,7 @@ class DependencyRulesTest {
     private static final String[] FEATURES = {
         "io.hereabouts.resolver..",
         "io.hereabouts.router..",
+        "io.hereabouts.tracker..",
         "io.hereabouts.bridge..",
         "io.hereabouts.replay..",
         "io.hereabouts.connect..",

@@ -57,6 +57,20 @@ public abstract class ComponentCommand implements Callable<Integer> {
         }
     }
 
+    /** {@code tracker}. */
+    @Command(
+            name = "tracker",
+            description = {
+                "Runs a tracker until SIGTERM. It keeps the latest state of entities, and publishes the events that"
+                        + " tracker.file asks for. Several trackers share the publications.",
+                "Waits for Kafka, its topics and the world up to kafka.start-timeout; prints one line when it is ready."
+            })
+    public static final class Tracker extends ComponentCommand {
+        Tracker() {
+            super(Component.Kind.TRACKER);
+        }
+    }
+
     /** {@code console}. */
     @Command(
             name = "console",

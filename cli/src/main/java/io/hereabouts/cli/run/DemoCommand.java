@@ -115,12 +115,13 @@ public final class DemoCommand implements Callable<Integer> {
                 Map.of());
         ProcessHealth health = EmbeddedStack.health();
         SeededCity city = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
-        print("starting Kafka, resolver, router and an MQTT edge in this process …");
+        print("starting Kafka, resolver, router, tracker and an MQTT edge in this process …");
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
                 EmbeddedStack stack =
                         EmbeddedStack.launch(settings, endpoint.metrics(), city.entities(), health, line -> {})) {
             print("console: " + stack.startConsole(endpoint.metrics()).url());
             stack.serve(endpoint);
+            stack.startTracker(endpoint.metrics());
             if (field) {
                 return new FieldDemo(directory.resolve("bus"), stack.mqttPort(), rate, this::print).run(limit, end);
             }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 /** {@code up}: the embedded stack until Ctrl-C. */
 @Command(
         name = "up",
-        description = "Runs Kafka, resolver, router, an edge and the console in this process, until Ctrl-C.")
+        description = "Runs Kafka, resolver, router, tracker, an edge and the console in this process, until Ctrl-C.")
 public final class UpCommand implements Callable<Integer> {
 
     @Mixin
@@ -42,8 +42,11 @@ public final class UpCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         StackSettings settings = options.load();
-        ConsoleConfig.of(settings, Wiring.of(settings).kafka(), Map.of());
+        Wiring wiring = Wiring.of(settings);
+        ConsoleConfig.of(settings, wiring.kafka(), Map.of());
+        wiring.tracker().checkFile();
         ProcessHealth health = EmbeddedStack.health();
+        health.starting("tracker", "has not started");
         PrintWriter out = spec.commandLine().getOut();
         // completes with the reason of a failure, or with an empty string after a signal
         CompletableFuture<String> end = new CompletableFuture<>();
@@ -57,6 +60,8 @@ public final class UpCommand implements Callable<Integer> {
                         spec.commandLine().getErr()::println)) {
             stack.serve(endpoint);
             URI console = stack.startConsole(endpoint.metrics()).url();
+            spec.commandLine().getErr().println("starting the tracker");
+            stack.startTracker(endpoint.metrics());
             out.println(ListenerText.text(settings.mqtt().host(), stack.mqttPorts()) + ", Kafka on "
                     + stack.kafkaServers() + ", metrics and health on http://"
                     + settings.http().host() + ":"

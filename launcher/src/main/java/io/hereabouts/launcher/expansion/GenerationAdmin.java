@@ -4,11 +4,13 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import io.hereabouts.tracker.StateMigration;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -149,6 +151,15 @@ final class GenerationAdmin implements AutoCloseable {
         return topics.ofGeneration().stream().map(TopicSpec::name).anyMatch(there::contains);
     }
 
+    /** How many partitions a Kafka topic has; empty if the topic does not exist. */
+    OptionalInt partitionsOf(String topic) throws ExecutionException, InterruptedException {
+        return admin.listTopics().names().get().contains(topic)
+                ? admin.describeTopics(List.of(topic)).allTopicNames().get().values().stream()
+                        .mapToInt(description -> description.partitions().size())
+                        .findFirst()
+                : OptionalInt.empty();
+    }
+
     /** Whether any of these groups exists, with members or without. */
     boolean existsAny(List<String> groups) throws ExecutionException, InterruptedException {
         return admin.listGroups().all().get().stream().anyMatch(group -> groups.contains(group.groupId()));
@@ -156,8 +167,9 @@ final class GenerationAdmin implements AutoCloseable {
 
     /** Deletes the generation's Kafka topics. */
     void delete(TopicCatalogue topics) throws ExecutionException, InterruptedException {
-        for (TopicSpec topic : topics.ofGeneration()) {
-            unlessGone(admin.deleteTopics(List.of(topic.name())).all());
+        // The order matters if the command is killed: the trackers' state is copied as long as publications exists.
+        for (String topic : List.of(topics.publications(), StateMigration.changelog(topics), topics.filters())) {
+            unlessGone(admin.deleteTopics(List.of(topic)).all());
         }
     }
 

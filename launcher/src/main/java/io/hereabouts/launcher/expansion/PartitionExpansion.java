@@ -8,10 +8,12 @@ import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.tracker.StateMigration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -210,7 +212,26 @@ public final class PartitionExpansion implements AutoCloseable {
 
     private void removeObsolete(Generations now) throws ExecutionException, InterruptedException, TimeoutException {
         for (Generation generation : obsolete(now.current(), now.highest())) {
+            TopicCatalogue old = topics.at(generation);
+            OptionalInt partitions = admin.partitionsOf(old.publications());
+            if (generation.number() < now.current().number() && partitions.isPresent()) {
+                migrateTrackerState(new Generation(generation.number(), partitions.getAsInt()), now.current());
+            }
             remove(generation);
+        }
+    }
+
+    /** Publications are already delivered from the new generation, so a tracker that lags delays no delivery. */
+    private void migrateTrackerState(Generation from, Generation to)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        TopicCatalogue old = topics.at(from);
+        try (StateMigration migration = new StateMigration(wiring.kafka(), old, topics.at(to))) {
+            await(
+                    "the trackers to finish " + old.publications(),
+                    () -> !migration.hasBacklog() && admin.isEmpty(old.trackerGroup()),
+                    () -> "; start a tracker if none is running, or delete the consumer group " + old.trackerGroup()
+                            + " to skip the rest");
+            migration.copy(records -> progress.accept("copied " + records + " records of the trackers' state"));
         }
     }
 
@@ -247,7 +268,8 @@ public final class PartitionExpansion implements AutoCloseable {
     private List<String> groups(Generation generation) {
         return List.of(
                 wiring.router().at(generation).group(),
-                wiring.resolver().at(generation).group());
+                wiring.resolver().at(generation).group(),
+                topics.at(generation).trackerGroup());
     }
 
     private void awaitEdges(String who, Predicate<Lease> isDone)

@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.devices;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.config.WatchedFile;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.runtime.settings.WatchedFile;
 import java.util.Optional;
 
 /** Provides the devices file of an edge, and reloads the file when it changes. Thread-safe. */

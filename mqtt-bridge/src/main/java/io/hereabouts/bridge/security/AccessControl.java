@@ -1,11 +1,11 @@
 package io.hereabouts.bridge.security;
 
 import io.hereabouts.bridge.config.SecuritySettings;
-import io.hereabouts.bridge.config.WatchedFile;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.bridge.config.WatchedFile;
 import io.hereabouts.bridge.security.Policy.User;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.geofence.Location;
@@ -9,6 +8,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Template;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.nio.file.Path;

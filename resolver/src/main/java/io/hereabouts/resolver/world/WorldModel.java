@@ -64,6 +64,16 @@ public interface WorldModel extends AutoCloseable {
     Optional<PhysicalEntity> entity(EntityId id) throws WorldUnavailableException;
 
     /**
+     * Passes the entities with these ids to {@code each}, in no particular order. Ids that the world does not have are
+     * skipped. If the world changes during the call, the entities may come from different versions.
+     */
+    default void entities(List<EntityId> ids, Consumer<PhysicalEntity> each) throws WorldUnavailableException {
+        for (EntityId id : ids) {
+            entity(id).ifPresent(each);
+        }
+    }
+
+    /**
      * Hands every entity of the newest version to {@code each}, in no particular order, and holds none of them back in
      * memory. An exception of {@code each} ends the scan and is passed on.
      *

@@ -37,6 +37,12 @@ public final class DeadLetters {
     /** Header, only where the failed record is omitted: why. */
     public static final String OMITTED = "omitted";
 
+    /** The reason for a record that is not what its Kafka topic should hold. */
+    public static final String UNDECODABLE = "undecodable";
+
+    /** The reason for a record that is in another partition than its key belongs to. */
+    public static final String MISROUTED = "misrouted";
+
     private static final int MAX_DETAIL = 1_000;
 
     private DeadLetters() {}

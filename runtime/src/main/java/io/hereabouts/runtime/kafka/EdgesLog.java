@@ -57,7 +57,12 @@ public final class EdgesLog implements AutoCloseable {
 
     /** Reads what is there now. */
     public void readToEnd() {
-        reader.readToEnd(record -> apply(record, event -> {}));
+        readToEnd(event -> {});
+    }
+
+    /** Reads the Kafka topic to its current end, and passes on each event after the registry has applied it. */
+    public void readToEnd(Consumer<EdgeEvent> each) {
+        reader.readToEnd(record -> apply(record, each));
     }
 
     /**

@@ -16,7 +16,7 @@ import java.util.Optional;
 @ConfigMapping(prefix = "hereabouts")
 public interface StackSettings {
 
-    /** Directory for what the embedded stack keeps. */
+    /** Directory for the embedded stack's Kafka, an edge's id and a tracker's state store. */
     @WithDefault("data")
     Path data();
 
@@ -41,6 +41,8 @@ public interface StackSettings {
     Resolver resolver();
 
     Router router();
+
+    Tracker tracker();
 
     World world();
 
@@ -181,7 +183,7 @@ public interface StackSettings {
         /** The security file; absent: everybody may do everything. */
         Optional<Path> file();
 
-        /** How often that file and the devices file are checked for changes. */
+        /** How often that file, the devices file and the tracker file are checked for changes. */
         @WithDefault("5s")
         Duration reload();
     }
@@ -383,6 +385,24 @@ public interface StackSettings {
         /** After so long without a heartbeat an edge gets no publications for a group that has other edges. */
         @WithDefault("30s")
         Duration edgeTimeout();
+    }
+
+    /** The application that keeps the latest state of entities, and publishes their events. */
+    interface Tracker {
+        /** The file with geofence collections and silence rules; absent: the tracker only keeps the latest state. */
+        Optional<Path> file();
+
+        /** How long the state of an entity is kept after its last publication. */
+        @WithDefault("30d")
+        Duration retention();
+
+        /** How many entities all trackers together keep. Publications about further entities are ignored. */
+        @WithDefault("1000000")
+        int maxEntities();
+
+        /** Stream threads of this instance. */
+        @WithDefault("1")
+        int threads();
     }
 
     /** Named as Kafka Streams names them. */

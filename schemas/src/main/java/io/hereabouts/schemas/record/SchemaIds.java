@@ -26,6 +26,7 @@ import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.avro.TrackPage;
+import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.avro.UploadWatermark;
 import io.hereabouts.schemas.avro.Will;
 import java.io.IOException;
@@ -79,6 +80,7 @@ public final class SchemaIds {
     public static final int SESSION_CURSOR = BASE + 27;
     public static final int BARRIER = BASE + 28;
     public static final int ENTITY_STATE = BASE + 29;
+    public static final int TRACKED_ENTITY = BASE + 30;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -107,6 +109,7 @@ public final class SchemaIds {
             Map.entry(UPLOAD_WATERMARK, UploadWatermark.getClassSchema()),
             Map.entry(TRACK_PAGE, TrackPage.getClassSchema()),
             Map.entry(ENTITY_STATE, EntityState.getClassSchema()),
+            Map.entry(TRACKED_ENTITY, TrackedEntity.getClassSchema()),
             Map.entry(ENVELOPE, Envelope.getClassSchema()),
             Map.entry(STORED_ADMISSION, StoredAdmission.getClassSchema()));
 

@@ -24,6 +24,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -185,6 +186,28 @@ public final class PostgisWorld implements WorldModel {
                 }
             }
         });
+    }
+
+    @Override
+    public void entities(List<EntityId> ids, Consumer<PhysicalEntity> each) throws WorldUnavailableException {
+        for (int from = 0; from < ids.size(); from += FETCH) {
+            Object[] batch = ids.subList(from, Math.min(ids.size(), from + FETCH)).stream()
+                    .map(EntityId::value)
+                    .toArray();
+            List<PhysicalEntity> found = read(connection -> {
+                try (PreparedStatement statement = connection.prepareStatement(ENTITY + " WHERE id = ANY (?)")) {
+                    statement.setArray(1, connection.createArrayOf("text", batch));
+                    List<PhysicalEntity> entities = new ArrayList<>();
+                    try (ResultSet rows = statement.executeQuery()) {
+                        while (rows.next()) {
+                            entities.add(entity(rows));
+                        }
+                    }
+                    return entities;
+                }
+            });
+            found.forEach(each);
+        }
     }
 
     /** If the connection is lost on the way, the scan begins again, and {@code each} gets some entities once more. */

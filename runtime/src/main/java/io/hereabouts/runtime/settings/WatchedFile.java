@@ -1,7 +1,6 @@
-package io.hereabouts.bridge.config;
+package io.hereabouts.runtime.settings;
 
 import io.hereabouts.runtime.ops.DaemonThreads;
-import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

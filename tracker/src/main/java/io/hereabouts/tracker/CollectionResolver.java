@@ -1,0 +1,160 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.resolver.world.Footprint;
+import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnknownCategory;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldChange;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.tracker.GeofenceCollection.Member;
+import io.hereabouts.tracker.TrackerFile.CollectionRule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resolves the collections of the tracker file against the world model, and again when the file or the world changes. A
+ * collection that cannot be resolved keeps its last members. One thread calls {@link #update}; the other methods are
+ * thread-safe.
+ */
+final class CollectionResolver {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CollectionResolver.class);
+
+    /** The last attempt to resolve a collection, and the part of the world on which its outcome depends. */
+    private record Attempt(CollectionRule rule, Footprint footprint) {}
+
+    private final WorldModel world;
+    private final Map<String, Attempt> attempts = new HashMap<>();
+
+    /** By name, why a collection does not have its current members. */
+    private final Map<String, String> failures = new ConcurrentHashMap<>();
+
+    /** By name, the last warning about a collection's members, so that each change of the world does not repeat it. */
+    private final Map<String, String> warnings = new HashMap<>();
+
+    private long worldVersion = -1;
+    private volatile @Nullable Rules rules;
+
+    CollectionResolver(WorldModel world) {
+        this.world = world;
+    }
+
+    /** The current rules. {@link #update} must have succeeded once. */
+    Rules rules() {
+        return Objects.requireNonNull(rules);
+    }
+
+    /** Whether the last attempt to resolve this collection has failed. */
+    boolean isStale(String collection) {
+        return failures.containsKey(collection);
+    }
+
+    /**
+     * Brings the rules up to date with the file and the world.
+     *
+     * @param wait how long to wait for a change of the world if the file is unchanged
+     * @throws WorldUnavailableException if the world cannot be read. The rules stay, and the next call tries again.
+     */
+    void update(TrackerFile file, Duration wait) throws WorldUnavailableException, InterruptedException {
+        Rules before = rules;
+        boolean isNewFile = before == null || !before.file().equals(file);
+        if (worldVersion < 0) {
+            worldVersion = world.version();
+        }
+        List<WorldChange> changes = world.awaitChanges(worldVersion, isNewFile ? Duration.ZERO : wait);
+        Map<String, GeofenceCollection> collections = new HashMap<>();
+        Map<String, Attempt> attempted = new HashMap<>();
+        boolean removesGeofences = false;
+        for (CollectionRule rule : file.collections()) {
+            GeofenceCollection last =
+                    before == null ? null : before.collections().get(rule.name());
+            GeofenceCollection next = isOutdated(rule, changes) ? resolve(rule, last, attempted) : last;
+            if (next != null) {
+                collections.put(rule.name(), next);
+                removesGeofences |= last == null || (next != last && !next.containsAll(last));
+            }
+        }
+        long epoch = before == null ? 0 : before.epoch() + (isNewFile || removesGeofences ? 1 : 0);
+        Rules next = new Rules(file, Map.copyOf(collections), epoch);
+        attempts.putAll(attempted);
+        List.of(attempts, failures, warnings)
+                .forEach(byName -> byName.keySet().removeIf(name -> !next.definesCollection(name)));
+        changes.forEach(change -> worldVersion = change.version());
+        rules = next;
+    }
+
+    private boolean isOutdated(CollectionRule rule, List<WorldChange> changes) {
+        Attempt last = attempts.get(rule.name());
+        return last == null || !last.rule.equals(rule) || changes.stream().anyMatch(last.footprint::isTouchedBy);
+    }
+
+    /** Returns the collection with its current members, or {@code last} if the collection cannot be resolved. */
+    private @Nullable GeofenceCollection resolve(
+            CollectionRule rule, @Nullable GeofenceCollection last, Map<String, Attempt> attempted)
+            throws WorldUnavailableException {
+        try {
+            Resolution resolution = world.resolve(rule.geofences());
+            GeofenceCollection resolved = load(rule, resolution);
+            attempted.put(rule.name(), new Attempt(rule, resolution.footprint()));
+            if (failures.remove(rule.name()) != null) {
+                LOG.warn("Collection {} is resolved again, and has {} geofences", rule.name(), resolved.size());
+            } else {
+                LOG.info("Collection {} has {} geofences", rule.name(), resolved.size());
+            }
+            return resolved;
+        } catch (UnresolvableException e) {
+            // A busy machine can cause a timeout, so that attempt is repeated without waiting for a change.
+            if (e.reason() == UnresolvableException.Reason.TOO_SLOW) {
+                attempts.remove(rule.name());
+            } else {
+                attempted.put(rule.name(), new Attempt(rule, Footprint.unknown(rule.geofences())));
+            }
+            String reason = String.valueOf(e.getMessage());
+            if (!reason.equals(failures.put(rule.name(), reason))) {
+                LOG.error(
+                        "Collection {} cannot be resolved, and {}: {}",
+                        rule.name(),
+                        last == null ? "causes no events" : "keeps its last " + last.size() + " geofences",
+                        reason);
+            }
+            return last;
+        }
+    }
+
+    private GeofenceCollection load(CollectionRule rule, Resolution resolution) throws WorldUnavailableException {
+        List<Member> members = new ArrayList<>();
+        List<EntityId> omitted = new ArrayList<>();
+        world.entities(resolution.selected(), entity -> {
+            if (Member.canBeGeofence(rule, entity)) {
+                members.add(new Member(rule, entity));
+            } else {
+                omitted.add(entity.id());
+            }
+        });
+        String warning = "";
+        if (!omitted.isEmpty()) {
+            warning = "omits " + omitted.size() + " of its entities, such as " + omitted.get(0)
+                    + (rule.distance() > 0
+                            ? ", because they have no geometry"
+                            : ", because they are not areas; set 'distance' to use points and lines");
+        } else if (members.isEmpty()) {
+            warning = ("has no geofences yet. "
+                            + UnknownCategory.warning(UnknownCategory.in(rule.geofences(), resolution, world)))
+                    .strip();
+        }
+        if (!warning.equals(warnings.put(rule.name(), warning)) && !warning.isEmpty()) {
+            LOG.warn("Collection {} {}", rule.name(), warning);
+        }
+        return new GeofenceCollection(rule, members);
+    }
+}

@@ -1,0 +1,110 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.state.KeyValueIterator;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state store of one task, which encodes and counts the entities in it. Confined to the task's stream thread. */
+final class EntityStore implements AutoCloseable {
+
+    /** Kafka's default limit for a record is 1 MiB, and a larger record in the changelog would stop the task. */
+    static final int MAX_RECORD_BYTES = 900_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(EntityStore.class);
+    private static final int PAGE_ENTITIES = 500;
+
+    private final KeyValueStore<String, byte[]> store;
+    private final EntityQuota quota;
+    private long size;
+
+    /** Counts the stored entities, which takes about a second for each million. */
+    EntityStore(KeyValueStore<String, byte[]> store, EntityQuota quota) {
+        this.store = store;
+        this.quota = quota;
+        try (KeyValueIterator<String, byte[]> all = store.all()) {
+            all.forEachRemaining(entry -> size++);
+        }
+        quota.taskOpened(size);
+    }
+
+    /** Returns the state of an entity; null if there is none. */
+    @Nullable
+    TrackedEntity get(String entity) {
+        byte[] bytes = store.get(entity);
+        return bytes == null ? null : decode(entity, bytes);
+    }
+
+    private @Nullable TrackedEntity decode(String entity, byte[] bytes) {
+        try {
+            return Framing.decode(bytes, TrackedEntity.class);
+        } catch (UndecodableException e) {
+            LOG.error("Deleting the state of {}, because it cannot be read: {}", entity, e.getMessage());
+            delete(entity);
+            return null;
+        }
+    }
+
+    /**
+     * Stores the state of an entity.
+     *
+     * @return false if the state was not stored, because it exceeds {@link #MAX_RECORD_BYTES}
+     */
+    boolean put(String entity, TrackedEntity state, boolean isNew) {
+        byte[] bytes = Framing.encode(state);
+        if (bytes.length > MAX_RECORD_BYTES) {
+            return false;
+        }
+        store.put(entity, bytes);
+        count(isNew ? 1 : 0);
+        return true;
+    }
+
+    void delete(String entity) {
+        count(store.delete(entity) == null ? 0 : -1);
+    }
+
+    private void count(int change) {
+        size += change;
+        quota.add(change);
+    }
+
+    /**
+     * Visits a page of entities in the order of their ids. The visitor may change the entity that it is given.
+     *
+     * @param from the first id to visit; empty for the first page
+     * @return the id with which the next page begins; null after the last page
+     */
+    @Nullable
+    String scan(String from, BiConsumer<String, TrackedEntity> visitor) {
+        // The page is read first, because an open iterator can return outdated values after the store has changed.
+        List<KeyValue<String, byte[]>> page = new ArrayList<>();
+        String next;
+        try (KeyValueIterator<String, byte[]> rest = store.range(from, null)) {
+            while (rest.hasNext() && page.size() < PAGE_ENTITIES) {
+                page.add(rest.next());
+            }
+            next = rest.hasNext() ? rest.next().key : null;
+        }
+        for (KeyValue<String, byte[]> entry : page) {
+            TrackedEntity state = decode(entry.key, entry.value);
+            if (state != null) {
+                visitor.accept(entry.key, state);
+            }
+        }
+        return next;
+    }
+
+    @Override
+    public void close() {
+        quota.taskClosed(size);
+    }
+}

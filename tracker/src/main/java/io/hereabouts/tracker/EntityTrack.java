@@ -1,0 +1,260 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.FixOrder;
+import io.hereabouts.schemas.avro.CollectionTrack;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.SilenceTimer;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.avro.StateGeofence;
+import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.record.Fixes;
+import io.hereabouts.tracker.TrackerFile.SilenceRule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ListIterator;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one entity, with the rules by which publications and timers change it. An instance is a working copy for
+ * one step: the caller changes it, and then stores {@link #toRecord} and publishes {@link #events}, or discards both.
+ * Uses no clock and no I/O. Times are milliseconds since 1970. Not thread-safe.
+ */
+final class EntityTrack {
+
+    /** The due time if no timer is running. */
+    static final long NEVER = Long.MAX_VALUE;
+
+    private static final int MAX_PAYLOADS = 8;
+    private static final int MAX_PAYLOAD_BYTES = 4_096;
+
+    /** A publication that is older than this when Kafka stores it is history. It starts no timer. */
+    private static final long MAX_LIVE_AGE = Duration.ofHours(1).toMillis();
+
+    private final String entity;
+    private final Rules rules;
+    private final List<StatePayload> payloads = new ArrayList<>();
+    private final List<CollectionTrack> tracks = new ArrayList<>();
+    private final List<SilenceTimer> silenceTimers = new ArrayList<>();
+    private final List<TrackerEvent> events = new ArrayList<>();
+    private final GeofenceVisits visits;
+    private long lastHeard;
+    private @Nullable StateFix fix;
+    private boolean changed;
+
+    /**
+     * Continues from the stored state, and removes the geofences and timers that the rules no longer have.
+     *
+     * @param stored null for a new entity
+     * @param now the time for the exit events from removed geofences
+     */
+    EntityTrack(String entity, @Nullable TrackedEntity stored, Rules rules, long now) {
+        this.entity = entity;
+        this.rules = rules;
+        this.visits = new GeofenceVisits(entity, events::add);
+        if (stored != null) {
+            lastHeard = stored.getLastHeard();
+            fix = stored.getFix();
+            payloads.addAll(stored.getPayloads());
+            tracks.addAll(stored.getTracks());
+            silenceTimers.addAll(stored.getSilenceTimers());
+            reconcile(now);
+        }
+    }
+
+    private void reconcile(long now) {
+        changed |= silenceTimers.removeIf(timer -> rules.silenceRule(timer.getRule()) == null);
+        for (ListIterator<CollectionTrack> all = tracks.listIterator(); all.hasNext(); ) {
+            CollectionTrack track = all.next();
+            GeofenceCollection collection = rules.collections().get(track.getCollection());
+            if (collection != null) {
+                replace(all, track, visits.exitRemoved(track, id -> collection.member(id) == null, now));
+            } else if (!rules.definesCollection(track.getCollection())) {
+                var unused = visits.exitRemoved(track, id -> true, now);
+                all.remove();
+                changed = true;
+            }
+        }
+    }
+
+    /**
+     * Applies a publication that the entity has sent.
+     *
+     * @param report the fix in the publication; null if the publication has no location
+     * @param appendedAt when Kafka stored the publication
+     * @throws TooComplexException if testing the fix against a collection takes too much work
+     */
+    void apply(Publication publication, @Nullable Fix report, long appendedAt) {
+        changed = true;
+        lastHeard = Math.max(lastHeard, appendedAt);
+        long time = storePayload(publication, appendedAt);
+        if (report != null) {
+            time = storeFix(report);
+        }
+        boolean isHistory = appendedAt - time > MAX_LIVE_AGE;
+        for (SilenceRule rule : rules.file().silenceRules()) {
+            if (rule.topic().matches(publication.getTopic())) {
+                restartTimer(rule, appendedAt, isHistory);
+            }
+        }
+        if (report == null) {
+            return;
+        }
+        for (TrackerFile.CollectionRule rule : rules.file().collections()) {
+            GeofenceCollection collection = rules.collections().get(rule.name());
+            if (collection != null && collection.rule().topic().matches(publication.getTopic())) {
+                int index = indexOf(tracks, track -> track.getCollection().equals(rule.name()));
+                CollectionTrack before = index < 0 ? null : tracks.get(index);
+                put(tracks, index, visits.afterFix(collection, before, report, isHistory ? 0 : appendedAt));
+            }
+        }
+    }
+
+    /**
+     * Applies a will. Its payload is stored, but it is no sign of life. Its location is ignored, because the client
+     * wrote the will when it connected.
+     */
+    void applyWill(Publication will, long appendedAt) {
+        changed = true;
+        var unused = storePayload(will, appendedAt);
+    }
+
+    /** Stores the payload unless its topic name has a newer one. Returns the time by which the payload is ordered. */
+    private long storePayload(Publication publication, long appendedAt) {
+        int index = indexOf(payloads, payload -> payload.getTopic().equals(publication.getTopic()));
+        long last = index < 0 ? 0 : payloads.get(index).getTime();
+        boolean isLive = !publication.getEdge().isEmpty();
+        long time = FixOrder.timeOf(Fixes.timeOf(publication), appendedAt, isLive, last);
+        if (index < 0 || time >= last) {
+            if (index >= 0 || payloads.size() == MAX_PAYLOADS) {
+                payloads.remove(Math.max(0, index));
+            }
+            boolean fits = publication.getPayload().remaining() <= MAX_PAYLOAD_BYTES;
+            payloads.add(new StatePayload(publication.getTopic(), time, fits ? publication.getPayload() : null));
+        }
+        return time;
+    }
+
+    /** Stores the fix unless it is late. Returns the time by which the fix is ordered. */
+    private long storeFix(Fix report) {
+        StateFix next = GeofenceVisits.stateAfter(fix, report);
+        if (fix == null || next.getTime() >= fix.getTime()) {
+            fix = next;
+        }
+        return next.getTime();
+    }
+
+    /** History postpones a running timer, because something has arrived. It starts no timer and ends no silence. */
+    private void restartTimer(SilenceRule rule, long appendedAt, boolean isHistory) {
+        int index = indexOf(silenceTimers, timer -> timer.getRule().equals(rule.name()));
+        boolean isSilent = index >= 0 && silenceTimers.get(index).getSilent();
+        if (isHistory && (index < 0 || isSilent)) {
+            return;
+        }
+        if (isSilent) {
+            long since = silenceTimers.get(index).getLastHeard();
+            events.add(TrackerEvent.ofSilence(TrackerEvent.RESUMED, entity, rule.name(), since, appendedAt, fix));
+        }
+        put(silenceTimers, index, new SilenceTimer(rule.name(), appendedAt, /* silent= */ false));
+    }
+
+    /** Fires the dwell timers that are due within the uptime. */
+    void fireDwellTimers(Uptime uptime) {
+        for (ListIterator<CollectionTrack> all = tracks.listIterator(); all.hasNext(); ) {
+            CollectionTrack track = all.next();
+            GeofenceCollection collection = rules.collections().get(track.getCollection());
+            if (collection != null) {
+                replace(all, track, visits.fireDwellTimers(collection, track, uptime));
+            }
+        }
+    }
+
+    /** Fires the silence timers that are due within the uptime. All publications until its end must be applied. */
+    void fireSilenceTimers(Uptime uptime) {
+        for (ListIterator<SilenceTimer> all = silenceTimers.listIterator(); all.hasNext(); ) {
+            SilenceTimer timer = all.next();
+            long due = due(timer, uptime);
+            if (due <= uptime.until()) {
+                events.add(TrackerEvent.ofSilence(
+                        TrackerEvent.SILENT, entity, timer.getRule(), timer.getLastHeard(), due, fix));
+                replace(all, timer, new SilenceTimer(timer.getRule(), timer.getLastHeard(), /* silent= */ true));
+            }
+        }
+    }
+
+    private long due(SilenceTimer timer, Uptime uptime) {
+        SilenceRule rule = Objects.requireNonNull(rules.silenceRule(timer.getRule()));
+        return timer.getSilent() ? NEVER : uptime.due(timer.getLastHeard(), rule.afterMillis());
+    }
+
+    /** Returns when the next timer is due if the uptime continues; {@link #NEVER} if no timer is running. */
+    long nextDue(Uptime uptime) {
+        long next = NEVER;
+        for (SilenceTimer timer : silenceTimers) {
+            next = Math.min(next, due(timer, uptime));
+        }
+        for (CollectionTrack track : tracks) {
+            GeofenceCollection collection = rules.collections().get(track.getCollection());
+            if (collection != null) {
+                next = Math.min(next, GeofenceVisits.nextDue(collection, track, uptime));
+            }
+        }
+        return next;
+    }
+
+    boolean hasChanged() {
+        return changed;
+    }
+
+    /** The events of this step, in the order in which they are to be published. */
+    List<TrackerEvent> events() {
+        return events;
+    }
+
+    /** Returns the state for the state store. The parameters are documented in the schema of the record. */
+    TrackedEntity toRecord(long writtenAt, boolean written) {
+        return new TrackedEntity(lastHeard, fix, payloads, tracks, silenceTimers, writtenAt, written);
+    }
+
+    /** Returns the part of the state that applications read. */
+    EntityState toLatestState() {
+        List<StateGeofence> geofences = new ArrayList<>();
+        tracks.forEach(track -> track.getVisits()
+                .forEach(visit -> geofences.add(
+                        new StateGeofence(track.getCollection(), visit.getGeofence(), visit.getSince()))));
+        List<String> silent = silenceTimers.stream()
+                .filter(SilenceTimer::getSilent)
+                .map(SilenceTimer::getRule)
+                .toList();
+        return new EntityState(lastHeard, fix, payloads, geofences, silent);
+    }
+
+    private <T> void replace(ListIterator<T> position, T before, T after) {
+        changed |= after != before;
+        position.set(after);
+    }
+
+    private static <T> int indexOf(List<T> list, Predicate<T> wanted) {
+        for (int i = 0; i < list.size(); i++) {
+            if (wanted.test(list.get(i))) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /** Replaces the element at the index, or appends the value if the index is negative. */
+    private static <T> void put(List<T> list, int index, T value) {
+        if (index < 0) {
+            list.add(value);
+        } else {
+            list.set(index, value);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.replay.PublicationSink;
+import io.hereabouts.replay.PublicationSink.SinkFailedException;
+import io.hereabouts.replay.kafka.KafkaPublicationSink;
+import io.hereabouts.runtime.kafka.DeadLetters;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the committed records of the Kafka topic {@code events} to {@code publications}, as a member of a consumer
+ * group. It commits its offsets only after Kafka has acknowledged the copies. A crash can therefore cause a duplicate
+ * with the same publication id, but no loss. Confined to the thread of its {@link TopicFollower}.
+ */
+final class EventForwarder implements TopicFollower.Task {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EventForwarder.class);
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final TopicReader reader;
+    private List<ConsumerRecord<byte[], byte[]>> unsent = List.of();
+    private Map<TopicPartition, Long> committed = Map.of();
+    private @Nullable PublicationSink sink;
+
+    private EventForwarder(KafkaConnection kafka, TopicCatalogue topics, TopicReader reader) {
+        this.kafka = kafka;
+        this.topics = topics;
+        this.reader = reader;
+    }
+
+    /** Starts forwarding, until the returned follower is closed. */
+    static TopicFollower start(KafkaConnection kafka, TopicCatalogue topics) {
+        Map<String, Object> settings = kafka.committedConsumer("hereabouts-tracker-events");
+        settings.put(ConsumerConfig.GROUP_ID_CONFIG, topics.eventForwarderGroup());
+        settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
+        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 500);
+        TopicReader reader = TopicReader.open(settings);
+        reader.consumer().subscribe(List.of(topics.events()));
+        TopicFollower follower = new TopicFollower(reader, new EventForwarder(kafka, topics, reader));
+        follower.start();
+        return follower;
+    }
+
+    @Override
+    public void poll() throws InterruptedException {
+        if (unsent.isEmpty()) {
+            unsent = reader.poll();
+        }
+        if (!unsent.isEmpty()) {
+            send();
+            unsent = List.of();
+        }
+        commit();
+    }
+
+    /** After a failure, the next call sends the whole batch again with a new producer. */
+    private void send() throws InterruptedException {
+        try {
+            if (sink == null) {
+                sink = KafkaPublicationSink.open(kafka, topics);
+            }
+            for (ConsumerRecord<byte[], byte[]> record : unsent) {
+                send(record, sink);
+            }
+            sink.flush();
+        } catch (SinkFailedException | ExecutionException e) {
+            closeSink();
+            throw new KafkaException(e.getMessage(), e);
+        }
+    }
+
+    private void send(ConsumerRecord<byte[], byte[]> record, PublicationSink to)
+            throws SinkFailedException, ExecutionException, InterruptedException {
+        try {
+            EntityId entity = EntityId.of(new String(record.key(), StandardCharsets.UTF_8));
+            to.send(entity, Framing.decode(Objects.requireNonNullElse(record.value(), new byte[0]), Publication.class));
+        } catch (UndecodableException | IllegalArgumentException e) {
+            // Only trackers are meant to write this Kafka topic, so no producer is kept open for its dead letters.
+            try (var producer = new KafkaProducer<byte[], byte[]>(kafka.producer("hereabouts-tracker-dead-letter"))) {
+                producer.send(DeadLetters.record(topics.deadLetters(), record, DeadLetters.UNDECODABLE, e.getMessage()))
+                        .get();
+            }
+            LOG.warn("Record {} of {} is a dead letter: {}", record.offset(), record.topic(), e.getMessage());
+        }
+    }
+
+    /** A position also advances without a record, when the consumer passes the marker of a transaction. */
+    private void commit() {
+        Map<TopicPartition, Long> positions = new HashMap<>();
+        reader.consumer()
+                .assignment()
+                .forEach(partition -> positions.put(partition, reader.consumer().position(partition)));
+        if (!positions.equals(committed)) {
+            try {
+                reader.consumer().commitSync();
+                committed = positions;
+            } catch (CommitFailedException | RebalanceInProgressException e) {
+                LOG.debug("The next owner of the partitions forwards some events again: {}", e.toString());
+            }
+        }
+    }
+
+    @Override
+    public void onStop(@Nullable Throwable cause) {
+        closeSink();
+    }
+
+    private void closeSink() {
+        if (sink != null) {
+            sink.close();
+            sink = null;
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.event.EventRule;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Detection;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.PackedFenceIndex;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.model.geofence.StageArea;
+import io.hereabouts.model.geometry.NearBoxes;
+import io.hereabouts.model.neighborhood.Condition;
+import io.hereabouts.model.neighborhood.Quantifier;
+import io.hereabouts.model.neighborhood.Relation;
+import io.hereabouts.tracker.TrackerFile.CollectionRule;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryCollection;
+import org.locationtech.jts.geom.Point;
+import org.locationtech.jts.geom.Polygonal;
+
+/**
+ * A geofence collection with the members that it has in one version of the world model. All tasks of a tracker share
+ * it. Immutable and thread-safe.
+ */
+final class GeofenceCollection {
+
+    /** One geofence of a collection. Members are equal only if they are the same object. */
+    static final class Member implements EventRule.Watched {
+
+        private final CollectionRule rule;
+        private final String id;
+        private final Geometry geometry;
+        private final Map<String, String> properties;
+
+        /** Created at the first fix nearby, because a prepared polygon takes kilobytes and most sites see no fix. */
+        private volatile @Nullable Area area;
+
+        /** @param entity an entity that {@link #canBeGeofence} accepts */
+        Member(CollectionRule rule, PhysicalEntity entity) {
+            this.rule = rule;
+            this.id = entity.id().value();
+            this.geometry = entity.geometry();
+            Map<String, String> copied = new HashMap<>(entity.properties().values());
+            copied.keySet().retainAll(rule.properties());
+            this.properties = Map.copyOf(copied);
+        }
+
+        /** Whether a vehicle can be inside the entity. A point or a line needs a distance for that. */
+        static boolean canBeGeofence(CollectionRule rule, PhysicalEntity entity) {
+            return entity.hasGeometry() && (rule.distance() > 0 || isArea(entity.geometry()));
+        }
+
+        private static boolean isArea(Geometry geometry) {
+            return !geometry.isEmpty()
+                    && (geometry instanceof Polygonal
+                            || (geometry.getClass() == GeometryCollection.class
+                                    && IntStream.range(0, geometry.getNumGeometries())
+                                            .allMatch(i -> isArea(geometry.getGeometryN(i)))));
+        }
+
+        String id() {
+            return id;
+        }
+
+        /** The properties that are copied into this geofence's events. */
+        Map<String, String> properties() {
+            return properties;
+        }
+
+        @Override
+        public Area area() {
+            Area created = area;
+            if (created == null) {
+                created = createArea();
+                area = created;
+            }
+            return created;
+        }
+
+        private Area createArea() {
+            if (rule.distance() == 0) {
+                return new Polygons(geometry);
+            }
+            if (geometry instanceof Point point) {
+                return new Circle(new Location(point.getX(), point.getY()), rule.distance());
+            }
+            Condition near = new Condition.Related(Relation.DWITHIN, rule.distance(), null);
+            return new StageArea(near, Quantifier.ANY, List.of(geometry));
+        }
+
+        @Override
+        public Detection detection() {
+            return rule.detection();
+        }
+
+        private List<Envelope> boxes() {
+            return NearBoxes.around(geometry.getEnvelopeInternal(), rule.distance());
+        }
+    }
+
+    private final CollectionRule rule;
+    private final Map<String, Member> members = new HashMap<>();
+    private final PackedFenceIndex<Member> index;
+
+    GeofenceCollection(CollectionRule rule, Collection<Member> members) {
+        this.rule = rule;
+        members.forEach(member -> this.members.put(member.id, member));
+        this.index = new PackedFenceIndex<>(this.members.values(), Member::boxes);
+    }
+
+    CollectionRule rule() {
+        return rule;
+    }
+
+    int size() {
+        return members.size();
+    }
+
+    /** Returns the geofence with this entity id; null if the collection has none. */
+    @Nullable
+    Member member(String id) {
+        return members.get(id);
+    }
+
+    /** Whether every geofence of the other collection is in this collection too. */
+    boolean containsAll(GeofenceCollection other) {
+        return members.keySet().containsAll(other.members.keySet());
+    }
+
+    /**
+     * Returns the candidates that {@link EventRule#apply} needs for a fix.
+     *
+     * @param origin where the line to the fix begins; null if no line can be assumed
+     */
+    List<Member> candidates(@Nullable Location origin, Location location) {
+        List<Member> candidates = new ArrayList<>();
+        if (origin != null && rule.detection().events().contains(Event.CROSS)) {
+            index.forEachCandidate(origin, location, candidates::add);
+        } else {
+            index.forEachCandidate(location, candidates::add);
+        }
+        return candidates;
+    }
+}

@@ -1,0 +1,29 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.tracker.TrackerFile.SilenceRule;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tracker file together with the members of its collections, as they apply at one moment. Immutable.
+ *
+ * @param collections the collections by name. A collection of the file is missing here until it has been resolved once.
+ * @param epoch increases with each change that can affect stored entities: a new file, or the removal of a geofence
+ */
+record Rules(TrackerFile file, Map<String, GeofenceCollection> collections, long epoch) {
+
+    /** Whether the file has a collection with this name, resolved or not. */
+    boolean definesCollection(String name) {
+        return file.collections().stream().anyMatch(rule -> rule.name().equals(name));
+    }
+
+    @Nullable
+    SilenceRule silenceRule(String name) {
+        for (SilenceRule rule : file.silenceRules()) {
+            if (rule.name().equals(name)) {
+                return rule;
+            }
+        }
+        return null;
+    }
+}

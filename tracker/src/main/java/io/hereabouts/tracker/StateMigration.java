@@ -1,0 +1,94 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+
+/**
+ * Moves the trackers' state to the next generation during a partition expansion. The trackers finish the publications
+ * of the old generation, and then leave its consumer group. They start on the new generation when the old Kafka topic
+ * {@code publications} has been deleted. Between these two moments, the caller has to {@link #copy} the state.
+ *
+ * <p>Every method throws a {@link KafkaException} if Kafka does not answer. For one thread.
+ */
+public final class StateMigration implements AutoCloseable {
+
+    private static final int RECORDS_PER_PROGRESS = 1_000_000;
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue from;
+    private final TopicCatalogue to;
+    private final TrackerGroups groups;
+
+    /** Connects to Kafka, and changes nothing. The old generation must no longer accept publications. */
+    public StateMigration(KafkaConnection kafka, TopicCatalogue from, TopicCatalogue to) {
+        this.kafka = kafka;
+        this.from = from;
+        this.to = to;
+        this.groups = new TrackerGroups(kafka);
+    }
+
+    /** The name of the Kafka topic that holds the changelog of a generation's state store. */
+    public static String changelog(TopicCatalogue topics) {
+        return topics.trackerGroup() + "-" + TrackerTopology.STORE + "-changelog";
+    }
+
+    /**
+     * Whether the trackers still have to process publications of the old generation. This is false if their consumer
+     * group has no committed offsets, so a system without a tracker does not wait for one.
+     */
+    public boolean hasBacklog() throws InterruptedException {
+        return groups.offsets(from).values().stream().anyMatch(offsets -> offsets.committed() >= 0)
+                && !groups.hasProcessedAll(from);
+    }
+
+    /**
+     * Copies the committed changelog, if there is one. Each entity goes to its partition in the new generation. A call
+     * that was interrupted can be repeated.
+     *
+     * @param progress receives the number of copied records after each million, and at the end
+     */
+    public void copy(LongConsumer progress) throws InterruptedException, ExecutionException {
+        try (TopicAdmin admin = new TopicAdmin(kafka, to)) {
+            if (admin.partitionsOf(changelog(from)).isEmpty()) {
+                return;
+            }
+            Map<String, String> settings = TrackerTopology.CHANGELOG_SETTINGS;
+            admin.create(List.of(new TopicSpec(changelog(to), to.partitions(), settings)));
+        }
+        Map<String, Object> settings = kafka.producer("hereabouts-tracker-migration");
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 10);
+        AtomicReference<Exception> failure = new AtomicReference<>();
+        long[] copied = {0};
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings)) {
+            TopicReader.readAll(kafka, changelog(from), record -> {
+                var unused = producer.send(
+                        new ProducerRecord<>(changelog(to), record.key(), record.value()),
+                        (metadata, error) -> failure.compareAndSet(null, error));
+                if (++copied[0] % RECORDS_PER_PROGRESS == 0) {
+                    progress.accept(copied[0]);
+                }
+            });
+        }
+        if (failure.get() != null) {
+            throw new KafkaException("Failed to write to Kafka topic " + changelog(to), failure.get());
+        }
+        progress.accept(copied[0]);
+    }
+
+    @Override
+    public void close() {
+        groups.close();
+    }
+}

@@ -1,0 +1,132 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the tracker's Kafka Streams application running on the right generation. It starts the application again after
+ * a failure, and does the tracker's part of a {@link StateMigration}. One thread at a time calls {@link #reconcile} and
+ * {@link #close}; the other methods are thread-safe.
+ */
+final class StreamsSupervisor implements HealthCheck, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StreamsSupervisor.class);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+    private final TrackerConfig config;
+    private final Supplier<Rules> rules;
+    private final TrackerMetrics metrics;
+    private final GenerationsTopic generations;
+    private final TrackerGroups groups;
+    private volatile @Nullable TrackerStreams running;
+
+    /** Why no application is running. */
+    private volatile String reason = "is starting";
+
+    private volatile @Nullable Throwable fatal;
+
+    StreamsSupervisor(TrackerConfig config, Supplier<Rules> rules, TrackerMetrics metrics)
+            throws InterruptedException, TimeoutException {
+        this.config = config;
+        this.rules = rules;
+        this.metrics = metrics;
+        this.generations = GenerationsTopic.follow(
+                config.kafka(), "hereabouts-tracker-generations", config.topics(), READ_TIMEOUT, change -> {});
+        this.groups = new TrackerGroups(config.kafka());
+        metrics.gauge("entities", () -> running().map(TrackerStreams::entities).orElse(0L));
+        metrics.gauge("lag", () -> running().map(TrackerStreams::lag).orElse(Double.NaN));
+    }
+
+    private Optional<TrackerStreams> running() {
+        return Optional.ofNullable(running);
+    }
+
+    /**
+     * Stops or starts the application if that is necessary. Asks Kafka only during an expansion or after a failure.
+     *
+     * @throws KafkaException if Kafka does not answer, or the application cannot start
+     */
+    void reconcile() throws InterruptedException {
+        TrackerStreams streams = running;
+        if (streams != null && streams.failure().isPresent()) {
+            stopAfterFailure(streams, streams.failure().get());
+            return;
+        }
+        TopicCatalogue current = config.topics().at(generations.now().current());
+        if (fatal != null || (streams != null && streams.topics().equals(current))) {
+            return;
+        }
+        TopicCatalogue oldest = groups.oldest(current);
+        boolean hasWork = oldest.equals(current) || !groups.hasProcessedAll(oldest);
+        if (!hasWork) {
+            reason = "waits for 'hereabouts topics expand' to copy its state to " + current.generation();
+        }
+        if (streams != null && !(hasWork && streams.topics().equals(oldest))) {
+            LOG.info("The tracker has finished {}", streams.topics().generation());
+            running = null;
+            streams.closeAndDeleteStore();
+        }
+        if (running == null && hasWork) {
+            start(oldest);
+        }
+    }
+
+    private void start(TopicCatalogue topics) throws InterruptedException {
+        long lost = groups.offsets(topics).values().stream()
+                .mapToLong(TrackerGroups.Offsets::lost)
+                .sum();
+        if (lost > 0) {
+            LOG.error(
+                    "Kafka has deleted {} publications before a tracker read them, so their events are missing; the"
+                            + " trackers were stopped for longer than topics.retention",
+                    lost);
+        }
+        HeartbeatClock clock = new HeartbeatClock(config.kafka(), topics, groups, () -> generations
+                .now()
+                .published()
+                .equals(topics.generation()));
+        running = new TrackerStreams(config, topics, rules, clock, metrics);
+    }
+
+    private void stopAfterFailure(TrackerStreams streams, Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        LOG.error("The tracker's Kafka Streams application has failed", failure);
+        reason = "is restarting after a failure: " + root;
+        fatal = root instanceof Error ? root : null;
+        running = null;
+        streams.close();
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return Optional.ofNullable(fatal)
+                .map(error -> "Kafka Streams has stopped: " + error)
+                .or(generations::dead)
+                .or(() -> running().flatMap(TrackerStreams::dead));
+    }
+
+    @Override
+    public List<String> notReady() {
+        return running().map(TrackerStreams::notReady).orElseGet(() -> List.of(reason));
+    }
+
+    @Override
+    public void close() {
+        running().ifPresent(TrackerStreams::close);
+        groups.close();
+        generations.close();
+    }
+}

@@ -1,0 +1,54 @@
+package io.hereabouts.tracker;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entities that have a running timer, ordered by when they have to be checked. An entity's time only ever moves
+ * forward when it is checked. A publication that postpones a timer therefore costs one hash lookup, and no reordering.
+ * Not thread-safe.
+ */
+final class TimerQueue {
+
+    private record Check(long time, String entity) {}
+
+    private final NavigableSet<Check> byTime =
+            new TreeSet<>(Comparator.comparingLong(Check::time).thenComparing(Check::entity));
+    private final Map<String, Check> byEntity = new HashMap<>();
+
+    /** Makes {@link #pollDue} return the entity at the given time or earlier. */
+    void checkBy(String entity, long time) {
+        if (time == EntityTrack.NEVER) {
+            return;
+        }
+        Check planned = byEntity.get(entity);
+        if (planned == null || time < planned.time) {
+            remove(entity);
+            Check check = new Check(time, entity);
+            byTime.add(check);
+            byEntity.put(entity, check);
+        }
+    }
+
+    void remove(String entity) {
+        Check planned = byEntity.remove(entity);
+        if (planned != null) {
+            byTime.remove(planned);
+        }
+    }
+
+    /** Removes and returns an entity that has to be checked by the given time; null if there is none. */
+    @Nullable
+    String pollDue(long now) {
+        if (byTime.isEmpty() || byTime.first().time > now) {
+            return null;
+        }
+        String entity = byTime.first().entity;
+        remove(entity);
+        return entity;
+    }
+}

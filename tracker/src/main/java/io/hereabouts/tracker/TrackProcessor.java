@@ -1,0 +1,306 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.runtime.kafka.DeadLetters;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.kafka.WillHeader;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.record.Fixes;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.tracker.TrackerMetrics.Outcome;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.streams.processor.PunctuationType;
+import org.apache.kafka.streams.processor.api.ContextualProcessor;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
+import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.processor.api.RecordMetadata;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the publications of one partition to the {@link EntityTrack}s in its state store, and writes their events and
+ * their latest state. Once a second it fires the timers that are due. Confined to its stream thread.
+ *
+ * <p>Only the state store is durable. A <em>sweep</em> visits all entities in it, a page at a time: to find the running
+ * timers after the task has started, to apply changed rules to entities that are not publishing, and to delete expired
+ * entities.
+ */
+final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], byte[]> {
+
+    /** The least time between two records about one entity in the Kafka topic {@code state}. */
+    private static final long WRITE_INTERVAL_MILLIS = 1_000;
+
+    private static final Duration PUNCTUATION_INTERVAL = Duration.ofSeconds(1);
+
+    /** The time that all tasks together may spend on timers in one punctuation, and as much again on sweeps. */
+    private static final long PUNCTUATION_NANOS = Duration.ofMillis(250).toNanos();
+
+    /** An entity expires at most a hundredth of the retention late. */
+    private static final int SWEEPS_PER_RETENTION = 100;
+
+    private final int partitions;
+    private final long retentionMillis;
+    private final Supplier<Rules> rules;
+    private final TimerClock clock;
+    private final EntityQuota quota;
+    private final TrackerMetrics metrics;
+
+    private EntityStore store;
+    private TimerQueue timers;
+
+    /** The entities whose last change is not yet in the Kafka topic {@code state}, with the time of their last write. */
+    private Map<String, Long> unwritten;
+
+    /** The id with which the running sweep continues; null if no sweep is running. */
+    private @Nullable String sweepPosition;
+
+    private long sweptEpoch;
+    private long sweptAt;
+
+    @SuppressWarnings("NullAway.Init") // Kafka Streams calls init first.
+    TrackProcessor(
+            int partitions,
+            Duration retention,
+            Supplier<Rules> rules,
+            TimerClock clock,
+            EntityQuota quota,
+            TrackerMetrics metrics) {
+        this.partitions = partitions;
+        this.retentionMillis = retention.toMillis();
+        this.rules = rules;
+        this.clock = clock;
+        this.quota = quota;
+        this.metrics = metrics;
+    }
+
+    @Override
+    public void init(ProcessorContext<byte[], byte[]> context) {
+        super.init(context);
+        store = new EntityStore(context.getStateStore(TrackerTopology.STORE), quota);
+        timers = new TimerQueue();
+        unwritten = new HashMap<>();
+        sweepPosition = null;
+        sweptEpoch = -1;
+        context.schedule(PUNCTUATION_INTERVAL, PunctuationType.WALL_CLOCK_TIME, this::punctuate);
+    }
+
+    @Override
+    public void process(Record<byte[], byte[]> record) {
+        if (!Keys.isProbe(record.key())) {
+            metrics.publication(track(record));
+        }
+    }
+
+    private Outcome track(Record<byte[], byte[]> record) {
+        if (record.key() == null || record.value() == null) {
+            return deadLetter(record, DeadLetters.UNDECODABLE, "the record has no key or no value");
+        }
+        if (!Keys.isEntity(record.key())) {
+            return Outcome.NO_ENTITY;
+        }
+        if (RerouteHeader.isIn(record.headers())) {
+            return Outcome.SKIPPED;
+        }
+        int partition = Partitions.partitionOf(record.key(), partitions);
+        if (partition != context().taskId().partition()) {
+            return deadLetter(record, DeadLetters.MISROUTED, "the entity belongs to partition " + partition);
+        }
+        String entity;
+        Publication publication;
+        Fix fix;
+        try {
+            entity = EntityId.of(new String(record.key(), StandardCharsets.UTF_8))
+                    .value();
+            publication = Framing.decode(record.value(), Publication.class);
+            var unused = TopicName.parse(publication.getTopic());
+            fix = Fixes.of(entity, publication, record.timestamp(), /* offset= */ 0);
+        } catch (UndecodableException | IllegalArgumentException e) {
+            return deadLetter(record, DeadLetters.UNDECODABLE, e.getMessage());
+        }
+        if (publication.getTopic().equals(TrackerTopics.FORGET)) {
+            delete(entity);
+            return Outcome.FORGOTTEN;
+        }
+        if (TrackerTopics.isEvent(publication.getTopic()) || publication.getGeofence() != null) {
+            return Outcome.SKIPPED;
+        }
+        return apply(record, entity, publication, fix);
+    }
+
+    private Outcome apply(Record<byte[], byte[]> record, String entity, Publication publication, @Nullable Fix fix) {
+        TrackedEntity stored = store.get(entity);
+        boolean isWill = WillHeader.isIn(record.headers());
+        if (stored == null && isWill) {
+            return Outcome.SKIPPED;
+        }
+        if (stored == null && !quota.admits(entity)) {
+            return Outcome.OVER_LIMIT;
+        }
+        EntityTrack track = load(entity, stored);
+        // A tracker that is catching up has not fired the timer of a device that slept before this publication.
+        track.fireDwellTimers(clock.latest().before(record.timestamp()));
+        try {
+            if (isWill) {
+                track.applyWill(publication, record.timestamp());
+            } else {
+                track.apply(publication, fix, record.timestamp());
+            }
+        } catch (TooComplexException e) {
+            return deadLetter(record, "too-complex", e.getMessage());
+        }
+        if (!save(entity, stored, track)) {
+            return deadLetter(
+                    record,
+                    "too-large",
+                    "the state of " + entity + " would exceed " + EntityStore.MAX_RECORD_BYTES
+                            + " bytes; the entity is in too many geofences at once");
+        }
+        return Outcome.APPLIED;
+    }
+
+    private EntityTrack load(String entity, @Nullable TrackedEntity stored) {
+        return new EntityTrack(entity, stored, rules.get(), context().currentSystemTimeMs());
+    }
+
+    /**
+     * Stores a track, and writes its events. Its latest state is written too, unless that was done less than a second
+     * ago.
+     *
+     * @return false if nothing was done, because the track is too large
+     */
+    private boolean save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
+        long now = context().currentSystemTimeMs();
+        long writtenAt = stored == null ? 0 : stored.getWrittenAt();
+        boolean writes = isWriteDue(writtenAt, now);
+        if (!store.put(entity, track.toRecord(writes ? now : writtenAt, writes), stored == null)) {
+            return false;
+        }
+        for (TrackerEvent event : track.events()) {
+            forward(TrackerTopology.EVENTS, entity, Framing.encode(event.toPublication(newPublicationId())));
+            metrics.event(event);
+        }
+        if (writes) {
+            forward(TrackerTopology.STATE, entity, Framing.encode(track.toLatestState()));
+            unwritten.remove(entity);
+        } else {
+            unwritten.put(entity, writtenAt);
+        }
+        timers.checkBy(entity, track.nextDue(clock.latest()));
+        return true;
+    }
+
+    /** The last write can lie in the future if another tracker with a wrong clock has made it. */
+    private static boolean isWriteDue(long writtenAt, long now) {
+        return Math.abs(now - writtenAt) >= WRITE_INTERVAL_MILLIS;
+    }
+
+    /** The id need not be reproducible, because the transaction that writes an event commits at most once. */
+    private static String newPublicationId() {
+        UUID random = UUID.randomUUID();
+        return HexFormat.of().toHexDigits(random.getMostSignificantBits())
+                + HexFormat.of().toHexDigits(random.getLeastSignificantBits());
+    }
+
+    private void delete(String entity) {
+        store.delete(entity);
+        timers.remove(entity);
+        unwritten.remove(entity);
+        forward(TrackerTopology.STATE, entity, null);
+    }
+
+    private void punctuate(long now) {
+        Uptime processed = clock.processedBy(context().taskId().partition());
+        long nanos = PUNCTUATION_NANOS / quota.tasks();
+        sweep(processed, System.nanoTime() + nanos);
+        fireTimers(processed, System.nanoTime() + nanos);
+        List<String> due = unwritten.entrySet().stream()
+                .filter(entry -> isWriteDue(entry.getValue(), now))
+                .map(Map.Entry::getKey)
+                .toList();
+        due.forEach(entity -> refresh(entity, store.get(entity), Uptime.NONE));
+    }
+
+    private void fireTimers(Uptime processed, long deadline) {
+        for (String entity = timers.pollDue(processed.until()); entity != null; ) {
+            refresh(entity, store.get(entity), processed);
+            entity = System.nanoTime() - deadline < 0 ? timers.pollDue(processed.until()) : null;
+        }
+    }
+
+    private void sweep(Uptime processed, long deadline) {
+        long epoch = rules.get().epoch();
+        boolean isExpiryDue = processed.until() - sweptAt >= retentionMillis / SWEEPS_PER_RETENTION;
+        if (sweepPosition == null && (epoch != sweptEpoch || isExpiryDue)) {
+            sweepPosition = "";
+            sweptEpoch = epoch;
+            sweptAt = processed.until();
+        }
+        while (sweepPosition != null) {
+            sweepPosition = store.scan(sweepPosition, (entity, stored) -> {
+                if (processed.until() - stored.getLastHeard() >= retentionMillis) {
+                    delete(entity);
+                } else {
+                    refresh(entity, stored, processed);
+                }
+            });
+            if (System.nanoTime() - deadline > 0) {
+                return;
+            }
+        }
+    }
+
+    /** Applies the current rules and the due timers to an entity, without a publication. */
+    private void refresh(String entity, @Nullable TrackedEntity stored, Uptime processed) {
+        if (stored == null) {
+            unwritten.remove(entity);
+            return;
+        }
+        EntityTrack track = load(entity, stored);
+        track.fireDwellTimers(processed);
+        track.fireSilenceTimers(processed);
+        if (track.hasChanged() || !stored.getWritten()) {
+            var unused = save(entity, stored, track);
+        } else {
+            timers.checkBy(entity, track.nextDue(clock.latest()));
+        }
+    }
+
+    private void forward(String sink, String entity, byte @Nullable [] value) {
+        byte[] key = entity.getBytes(StandardCharsets.UTF_8);
+        context().forward(new Record<>(key, value, context().currentSystemTimeMs()), sink);
+    }
+
+    private Outcome deadLetter(Record<byte[], byte[]> record, String reason, @Nullable String detail) {
+        RecordMetadata source = context().recordMetadata().orElseThrow();
+        boolean fits = DeadLetters.fits(record.key(), record.value(), record.headers());
+        RecordHeaders headers = new RecordHeaders(fits ? record.headers() : DeadLetters.omitted());
+        DeadLetters.headers(reason, "tracker: " + detail, source.topic(), source.partition(), source.offset())
+                .forEach(headers::add);
+        context()
+                .forward(
+                        new Record<>(
+                                fits ? record.key() : null, fits ? record.value() : null, record.timestamp(), headers),
+                        TrackerTopology.DEAD_LETTERS);
+        return Outcome.DEAD_LETTER;
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

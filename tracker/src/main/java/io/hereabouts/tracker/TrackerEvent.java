@@ -1,0 +1,98 @@
+package io.hereabouts.tracker;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.schemas.avro.CollectionVisit;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event about an entity, with the topic name and the JSON payload that subscribers get. Times are milliseconds since
+ * 1970.
+ *
+ * @param name the word for the event, such as {@code enter} or {@code silent}
+ * @param fix where the entity is; null if it has never had a location
+ */
+record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix, ObjectNode payload) {
+
+    static final String SILENT = "silent";
+    static final String RESUMED = "resumed";
+
+    /** The client id that events have as their publisher. */
+    private static final String PUBLISHER = "hereabouts-tracker";
+
+    /** Creates an event at a geofence. For a crossing, {@code visit} only names the geofence and its properties. */
+    static TrackerEvent atGeofence(
+            Event event, String entity, String collection, CollectionVisit visit, long time, StateFix fix) {
+        ObjectNode payload = payloadOf(event.toString(), entity)
+                .put("geofence", visit.getGeofence())
+                .put("collection", collection)
+                .put("time", Timestamps.format(time));
+        if (event != Event.CROSS) {
+            payload.put("since", Timestamps.format(visit.getSince()));
+        }
+        addLocation(payload, fix);
+        new TreeMap<>(visit.getProperties()).forEach(payload.putObject("properties")::put);
+        String topic = TrackerTopics.EVENTS + collection + "/" + event + "/" + escape(visit.getGeofence());
+        return new TrackerEvent(event.toString(), topic, time, fix, payload);
+    }
+
+    /**
+     * Creates a {@link #SILENT} or {@link #RESUMED} event.
+     *
+     * @param since when the entity was last heard before its silence
+     */
+    static TrackerEvent ofSilence(
+            String name, String entity, String rule, long since, long time, @Nullable StateFix fix) {
+        ObjectNode payload = payloadOf(name, entity)
+                .put("rule", rule)
+                .put("time", Timestamps.format(time))
+                .put("since", Timestamps.format(since));
+        addLocation(payload, fix);
+        return new TrackerEvent(name, TrackerTopics.EVENTS + rule + "/" + name, time, fix, payload);
+    }
+
+    private static ObjectNode payloadOf(String name, String entity) {
+        return JsonNodeFactory.instance.objectNode().put("event", name).put("entity", entity);
+    }
+
+    private static void addLocation(ObjectNode payload, @Nullable StateFix fix) {
+        if (fix != null) {
+            payload.putArray("location").add(fix.getLon()).add(fix.getLat());
+        }
+    }
+
+    /** Percent-encodes the wildcards, which MQTT forbids in a topic name, and the percent sign itself. */
+    private static String escape(String id) {
+        return id.replace("%", "%25").replace("+", "%2B").replace("#", "%23");
+    }
+
+    /** Returns the event as a publication at QoS 1 that never expires. */
+    Publication toPublication(String publicationId) {
+        return new Publication(
+                topic,
+                fix == null ? null : new LonLat(fix.getLon(), fix.getLat(), fix.getAccuracy(), /* shown= */ true, null),
+                /* geofence= */ null,
+                publicationId,
+                PUBLISHER,
+                /* edge= */ "",
+                /* qos= */ 1,
+                /* retain= */ false,
+                time,
+                /* messageExpiryInterval= */ null,
+                /* payloadFormatIndicator= */ 1,
+                "application/json",
+                /* responseTopic= */ null,
+                /* correlationData= */ null,
+                List.of(),
+                StandardCharsets.UTF_8.encode(payload.toString()));
+    }
+}

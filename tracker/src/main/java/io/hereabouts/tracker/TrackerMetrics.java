@@ -1,0 +1,89 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.model.geofence.Event;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/** The metrics of a tracker process. Thread-safe. */
+final class TrackerMetrics {
+
+    /** What the tracker has done with a record of the Kafka topic {@code publications}. */
+    enum Outcome {
+        APPLIED,
+        /** The publication names no entity, so there is no state that it could change. */
+        NO_ENTITY,
+        /** The record is a rerouted copy, an event of the tracker, or has a message geofence. */
+        SKIPPED,
+        FORGOTTEN,
+        /** The publication is about a new entity, and {@code tracker.max-entities} is reached. */
+        OVER_LIMIT,
+        DEAD_LETTER
+    }
+
+    private final MeterRegistry registry;
+    private final Map<Outcome, Counter> publications = new EnumMap<>(Outcome.class);
+    private final Map<String, Counter> events = new HashMap<>();
+    private final MultiGauge geofences;
+    private final MultiGauge stale;
+
+    TrackerMetrics(MeterRegistry registry) {
+        this.registry = registry;
+        for (Outcome outcome : Outcome.values()) {
+            String tag = outcome.name().toLowerCase(Locale.ROOT);
+            publications.put(outcome, registry.counter("hereabouts.tracker.publications", "outcome", tag));
+        }
+        Stream.concat(
+                        Stream.of(Event.values()).map(Event::toString),
+                        Stream.of(TrackerEvent.SILENT, TrackerEvent.RESUMED))
+                .forEach(name -> events.put(name, registry.counter("hereabouts.tracker.events", "event", name)));
+        List.of("applied", "refused").forEach(this::reloads);
+        this.geofences = MultiGauge.builder("hereabouts.tracker.geofences").register(registry);
+        this.stale = MultiGauge.builder("hereabouts.tracker.collection.stale").register(registry);
+    }
+
+    void publication(Outcome outcome) {
+        Objects.requireNonNull(publications.get(outcome)).increment();
+    }
+
+    void event(TrackerEvent event) {
+        Objects.requireNonNull(events.get(event.name())).increment();
+    }
+
+    /** @param outcome {@code applied} or {@code refused} */
+    Counter reloads(String outcome) {
+        return registry.counter("hereabouts.tracker.reloads", "outcome", outcome);
+    }
+
+    void gauge(String name, Supplier<Number> value) {
+        Gauge.builder("hereabouts.tracker." + name, value).register(registry);
+    }
+
+    /** Registers the gauges of each collection in the rules, and removes those of other collections. */
+    void collections(Supplier<Rules> rules, Predicate<String> isStale) {
+        register(geofences, rules.get(), name -> {
+            GeofenceCollection collection = rules.get().collections().get(name);
+            return collection == null ? 0 : collection.size();
+        });
+        register(stale, rules.get(), name -> isStale.test(name) ? 1 : 0);
+    }
+
+    private static void register(MultiGauge gauge, Rules rules, ToIntFunction<String> value) {
+        gauge.register(rules.file().collections().stream()
+                .<MultiGauge.Row<?>>map(rule ->
+                        MultiGauge.Row.of(Tags.of("collection", rule.name()), () -> value.applyAsInt(rule.name())))
+                .toList());
+    }
+}

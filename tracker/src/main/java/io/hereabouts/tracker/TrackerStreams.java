@@ -1,0 +1,115 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.runtime.kafka.ConsumerLag;
+import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.streams.CloseOptions;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run of the tracker's Kafka Streams application, on the Kafka topics of one generation. Thread-safe. */
+final class TrackerStreams implements HealthCheck, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TrackerStreams.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final TopicCatalogue topics;
+    private final HeartbeatClock clock;
+    private final EntityQuota quota;
+    private final KafkaStreams streams;
+    private volatile @Nullable Throwable failure;
+
+    /**
+     * Starts the application, and returns before it has joined its consumer group.
+     *
+     * @param clock is closed with this object, or if the start fails
+     */
+    TrackerStreams(
+            TrackerConfig config,
+            TopicCatalogue topics,
+            Supplier<Rules> rules,
+            HeartbeatClock clock,
+            TrackerMetrics metrics) {
+        this.topics = topics;
+        this.clock = clock;
+        this.quota = new EntityQuota(config.maxEntities(), topics.partitions());
+        try {
+            this.streams = new KafkaStreams(
+                    TrackerTopology.build(
+                            topics,
+                            () -> new TrackProcessor(
+                                    topics.partitions(), config.retention(), rules, clock, quota, metrics)),
+                    TrackerTopology.settings(config, topics));
+        } catch (RuntimeException e) {
+            clock.close();
+            throw e;
+        }
+        streams.setUncaughtExceptionHandler(cause -> {
+            failure = cause;
+            return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+        });
+        streams.start();
+    }
+
+    TopicCatalogue topics() {
+        return topics;
+    }
+
+    /** The exception that has stopped the application, if any. A new run continues from the last commit. */
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    long entities() {
+        return quota.entities();
+    }
+
+    /** The number of publications that this process has yet to read; NaN before its first fetch. */
+    double lag() {
+        return ConsumerLag.of(streams.metrics(), topics.publications());
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return clock.health().dead();
+    }
+
+    @Override
+    public List<String> notReady() {
+        List<String> reasons = new ArrayList<>(clock.health().notReady());
+        KafkaStreams.State state = streams.state();
+        if (state == KafkaStreams.State.REBALANCING) {
+            reasons.add("is joining consumer group " + topics.trackerGroup() + ", or restoring its state");
+        } else if (state != KafkaStreams.State.RUNNING) {
+            reasons.add("Kafka Streams is " + state + ", expected RUNNING");
+        }
+        return reasons;
+    }
+
+    /** Closes the application, and deletes its state store from this machine. */
+    void closeAndDeleteStore() {
+        close();
+        if (streams.state().hasCompletedShutdown()) {
+            streams.cleanUp();
+        }
+    }
+
+    /** Commits, and leaves the consumer group so that other trackers take over at once. */
+    @Override
+    public void close() {
+        CloseOptions options = CloseOptions.timeout(CLOSE_TIMEOUT)
+                .withGroupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP);
+        if (!streams.close(options)) {
+            LOG.warn("The tracker's stream threads did not stop within {} s", CLOSE_TIMEOUT.toSeconds());
+        }
+        clock.close();
+    }
+}

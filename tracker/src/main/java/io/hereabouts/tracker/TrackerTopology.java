@@ -1,0 +1,93 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.AutoOffsetReset;
+import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.processor.TimestampExtractor;
+import org.apache.kafka.streams.processor.api.ProcessorSupplier;
+import org.apache.kafka.streams.state.Stores;
+
+/**
+ * The topology and the settings of the tracker's Kafka Streams application.
+ *
+ * <p>The state store, the events and the latest state are written in one transaction, so each event is decided once. No
+ * transaction touches {@code publications}, because routers would deliver its aborted records. The
+ * {@link EventForwarder} copies the committed events there.
+ */
+final class TrackerTopology {
+
+    static final String STORE = "entities";
+    static final String EVENTS = "events";
+    static final String STATE = "state";
+    static final String DEAD_LETTERS = "dead-letters";
+
+    /** Kafka compacts only closed segments, so small segments shorten the restoration of a state store. */
+    static final Map<String, String> CHANGELOG_SETTINGS = Map.of(
+            TopicConfig.CLEANUP_POLICY_CONFIG,
+            TopicConfig.CLEANUP_POLICY_COMPACT,
+            TopicConfig.SEGMENT_BYTES_CONFIG,
+            "67108864");
+
+    private static final String PUBLICATIONS = "publications";
+    private static final String TRACK = "track";
+    private static final TimestampExtractor APPEND_TIME = (record, partitionTime) -> Math.max(0, record.timestamp());
+
+    private TrackerTopology() {}
+
+    static Topology build(TopicCatalogue topics, ProcessorSupplier<byte[], byte[], byte[], byte[]> processor) {
+        ByteArrayDeserializer in = new ByteArrayDeserializer();
+        ByteArraySerializer out = new ByteArraySerializer();
+        var store = Stores.keyValueStoreBuilder(
+                        Stores.persistentKeyValueStore(STORE), Serdes.String(), Serdes.ByteArray())
+                .withLoggingEnabled(CHANGELOG_SETTINGS)
+                .withCachingEnabled();
+        return new Topology()
+                .addSource(AutoOffsetReset.earliest(), PUBLICATIONS, APPEND_TIME, in, in, topics.publications())
+                .addProcessor(TRACK, processor, PUBLICATIONS)
+                .addStateStore(store, TRACK)
+                .addSink(EVENTS, topics.events(), out, out, TRACK)
+                .addSink(STATE, topics.state(), out, out, TRACK)
+                .addSink(DEAD_LETTERS, topics.deadLetters(), out, out, TRACK);
+    }
+
+    /** @param topics the Kafka topics of the generation to process */
+    static Properties settings(TrackerConfig config, TopicCatalogue topics) {
+        Properties s = new Properties();
+        s.putAll(config.kafka().common());
+        s.put(StreamsConfig.APPLICATION_ID_CONFIG, topics.trackerGroup());
+        s.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
+        s.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, config.threads());
+        s.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, "classic");
+        s.put(StreamsConfig.REPLICATION_FACTOR_CONFIG, (int) topics.replicationFactor());
+        s.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, 1);
+        // A new tracker takes over its partitions at the first of these rebalances after it has copied their state.
+        s.put(StreamsConfig.PROBING_REBALANCE_INTERVAL_MS_CONFIG, 60_000);
+        s.put(StreamsConfig.STATE_DIR_CONFIG, config.stateDirectory().toString());
+        s.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, SharedRocksDbMemory.class);
+        s.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 32L << 20);
+        // Subscribers get an event only after its transaction has committed.
+        s.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 250);
+
+        // The partitions of a killed tracker wait for this timeout.
+        s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG), 10_000);
+        s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG), 1_000);
+        // Each fetch costs the broker time that routing needs. A few large fetches cost less than many small ones.
+        s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.FETCH_MIN_BYTES_CONFIG), 64 << 10);
+        s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), 100);
+        s.put(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 131_072);
+        // A dead letter can be as large as the publication that it reports.
+        s.put(
+                StreamsConfig.producerPrefix(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
+                TopicCatalogue.MAX_FILTER_RECORD_BYTES + 65_536);
+        return s;
+    }
+}

@@ -1,0 +1,24 @@
+package io.hereabouts.tracker;
+
+/**
+ * A period in which devices could publish without interruption, because some edge was running and could write to Kafka.
+ * Timers count only such time. Both ends are milliseconds since 1970, by Kafka's clock.
+ */
+record Uptime(long since, long until) {
+
+    /** The empty period, in which no timer is due. */
+    static final Uptime NONE = new Uptime(0, 0);
+
+    /**
+     * Returns when a timer is due. A timer that was running during an outage starts again at the end of that outage,
+     * because the device may have tried to publish in the meantime.
+     */
+    long due(long start, long millis) {
+        return Math.max(start, since) + millis;
+    }
+
+    /** Returns the part of this period that lies before the given time. */
+    Uptime before(long time) {
+        return new Uptime(since, Math.min(until, time));
+    }
+}

@@ -1,0 +1,234 @@
+package io.hereabouts.tracker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.TopologyTestDriver;
+import org.apache.kafka.streams.test.TestRecord;
+import org.jspecify.annotations.Nullable;
+
+/** The tracker's topology on a world in memory, with a clock that the test advances. */
+final class TrackerDriver implements TimerClock, AutoCloseable {
+
+    static final Instant START = Instant.parse("2026-05-04T10:00:00Z");
+    static final Duration RETENTION = Duration.ofDays(30);
+    static final int MAX_ENTITIES = 2_000;
+
+    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
+
+    final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+    final CollectionResolver collections = new CollectionResolver(world);
+    final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+
+    private final Path directory;
+    private final Map<String, EntityState> states = new HashMap<>();
+    private TopologyTestDriver driver;
+    private TrackerFile file = TrackerFile.EMPTY;
+    private long now = START.toEpochMilli();
+    private Uptime latest = new Uptime(0, now);
+    private Uptime processed = latest;
+
+    TrackerDriver(Path directory) throws Exception {
+        this.directory = directory;
+        collections.update(file, Duration.ZERO);
+        this.driver = open();
+    }
+
+    private TopologyTestDriver open() {
+        Properties settings = new Properties();
+        settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());
+        settings.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, SharedRocksDbMemory.class);
+        EntityQuota quota = new EntityQuota(MAX_ENTITIES, 1);
+        TrackerMetrics counters = new TrackerMetrics(metrics);
+        return new TopologyTestDriver(
+                TrackerTopology.build(
+                        TOPICS, () -> new TrackProcessor(1, RETENTION, collections::rules, this, quota, counters)),
+                settings,
+                Instant.ofEpochMilli(now));
+    }
+
+    /** Starts a new task on a copy of the state store, as another tracker does after a failover. */
+    void failOver() {
+        Map<String, byte[]> stored = new HashMap<>();
+        try (var all =
+                driver.<String, byte[]>getKeyValueStore(TrackerTopology.STORE).all()) {
+            all.forEachRemaining(entry -> stored.put(entry.key, entry.value));
+        }
+        driver.close();
+        driver = open();
+        stored.forEach(driver.<String, byte[]>getKeyValueStore(TrackerTopology.STORE)::put);
+    }
+
+    void useFile(String yaml) throws Exception {
+        file = TrackerFile.parse(yaml, DescriptorLimits.DEFAULT);
+        collections.update(file, Duration.ZERO);
+    }
+
+    static PhysicalEntity site(String id, String wkt, Map<String, String> properties) {
+        return new PhysicalEntity(
+                EntityId.of(id),
+                GeometryCodec.readWkt(wkt),
+                new TreeSet<>(Set.of(Category.of(id.substring(0, id.indexOf('/'))))),
+                new EntityProperties(properties));
+    }
+
+    void change(ChangeSet changes) throws Exception {
+        world.apply(changes);
+        collections.update(file, Duration.ZERO);
+    }
+
+    void addSite(String id, String wkt) throws Exception {
+        change(ChangeSet.upsert(List.of(site(id, wkt, Map.of("tier", "gold", "name", "Depot")))));
+    }
+
+    long now() {
+        return now;
+    }
+
+    /** Lets time pass in which everything works. */
+    void pass(Duration time) {
+        processed = new Uptime(latest.since(), now + time.toMillis());
+        passWithBacklog(time);
+    }
+
+    /** Lets time pass in which edges run, but whose publications the tracker has not read. */
+    void passWithBacklog(Duration time) {
+        now += time.toMillis();
+        latest = new Uptime(latest.since(), now);
+        driver.advanceWallClockTime(time);
+    }
+
+    /** Lets time pass in which no edge runs. */
+    void passWithoutEdges(Duration time) {
+        now += time.toMillis();
+        driver.advanceWallClockTime(time);
+        latest = new Uptime(now, now);
+    }
+
+    @Override
+    public Uptime latest() {
+        return latest;
+    }
+
+    @Override
+    public Uptime processedBy(int partition) {
+        return processed;
+    }
+
+    /** Returns a publication that an edge has received just now. */
+    Publication.Builder message(String topic, String payload) {
+        return Publication.newBuilder()
+                .setTopic(topic)
+                .setPublicationId("0".repeat(32))
+                .setPublisher("gateway")
+                .setEdge("east")
+                .setQos(0)
+                .setRetain(false)
+                .setEventTime(now)
+                .setUserProperties(List.of())
+                .setPayload(UTF_8.encode(payload));
+    }
+
+    Publication.Builder fix(double lon, double lat) {
+        return message("fleet/gps", "{}").setLocation(new LonLat(lon, lat, 0f, false, null));
+    }
+
+    void publish(String key, Publication.Builder publication, Header... headers) {
+        write(key, Framing.encode(publication.build()), headers);
+    }
+
+    void write(@Nullable String key, byte @Nullable [] value, Header... headers) {
+        driver.createInputTopic(TOPICS.publications(), new StringSerializer(), new ByteArraySerializer())
+                .pipeInput(new TestRecord<>(key, value, new RecordHeaders(headers), now));
+    }
+
+    private List<TestRecord<String, byte[]>> read(String topic) {
+        return driver.createOutputTopic(topic, new StringDeserializer(), new ByteArrayDeserializer())
+                .readRecordsToList();
+    }
+
+    /** The events since the last call. */
+    List<Publication> events() throws Exception {
+        List<Publication> events = new ArrayList<>();
+        for (TestRecord<String, byte[]> record : read(TOPICS.events())) {
+            events.add(Framing.decode(record.value(), Publication.class));
+        }
+        return events;
+    }
+
+    /** The topic names of the events since the last call, without their prefix. */
+    List<String> eventTopics() throws Exception {
+        return events().stream()
+                .map(event -> event.getTopic().replace("$hereabouts/events/", ""))
+                .toList();
+    }
+
+    static JsonNode payload(Publication event) throws Exception {
+        return new ObjectMapper()
+                .readTree(UTF_8.decode(event.getPayload().duplicate()).toString());
+    }
+
+    /** Applies the new records of the Kafka topic {@code state} to {@link #states}, and returns their number. */
+    int readStateRecords() throws Exception {
+        List<TestRecord<String, byte[]>> records = read(TOPICS.state());
+        for (TestRecord<String, byte[]> record : records) {
+            if (record.value() == null) {
+                states.remove(record.key());
+            } else {
+                states.put(record.key(), Framing.decode(record.value(), EntityState.class));
+            }
+        }
+        return records.size();
+    }
+
+    /** Lets a second pass, and returns the Kafka topic {@code state} as a table. */
+    Map<String, EntityState> states() throws Exception {
+        pass(Duration.ofSeconds(1));
+        readStateRecords();
+        return states;
+    }
+
+    List<String> deadLetterReasons() {
+        return read(TOPICS.deadLetters()).stream()
+                .map(record -> new String(record.headers().lastHeader("reason").value(), UTF_8))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        driver.close();
+    }
+}
