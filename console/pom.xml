@@ -21,6 +21,10 @@
       <artifactId>hereabouts-resolver</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-replay</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.hivemq</groupId>
       <artifactId>hivemq-mqtt-client</artifactId>
     </dependency>

@@ -3,6 +3,7 @@ package io.hereabouts.console;
 import io.hereabouts.bridge.security.AccessControl;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.console.state.LatestState;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.runtime.ops.BoundedConnector;
 import io.hereabouts.runtime.ops.BufferingHandler;
@@ -32,6 +33,7 @@ public final class Console implements AutoCloseable, HealthCheck {
 
     private final Started started = new Started();
     private final ConsoleConfig config;
+    private final LatestState state;
     private final Javalin server;
 
     private Console(ConsoleConfig config, WorldModel world, WorldChanges changes, MeterRegistry metrics)
@@ -41,6 +43,7 @@ public final class Console implements AutoCloseable, HealthCheck {
             Logins logins = new Logins(config, authenticator(metrics));
             Shares live = new Shares("live streams and publications", MAX_MQTT_CLIENTS, Duration.ZERO);
             Gauge.builder("hereabouts.console.clients", live::inUse).register(metrics);
+            this.state = started.add(LatestState.follow(config.kafka(), config.topics(), world, metrics));
             this.server = Javalin.create(javalin -> {
                 configure(javalin, metrics);
                 javalin.routes.before(new SameOrigin(config));
@@ -53,6 +56,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                 config.backgroundTiles().ifPresent(template -> new BackgroundApi(template).addTo(routes));
                 new ResolveApi(world, indexed, config.descriptors()).addTo(routes);
                 new LiveApi(config, live, logins, indexed).addTo(routes);
+                new StateApi(state, world, config.descriptors()).addTo(routes);
 
                 started.add(new OperationsApi(config)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);
@@ -92,10 +96,10 @@ public final class Console implements AutoCloseable, HealthCheck {
 
     @Override
     public Optional<String> dead() {
-        return server.jettyServer().server().isFailed() ? Optional.of("the HTTP server has failed") : Optional.empty();
+        return server.jettyServer().server().isFailed() ? Optional.of("the HTTP server has failed") : state.dead();
     }
 
-    /** Ready while edges are not: that is when operators need it. */
+    /** The console is ready even if edges are not, and while it loads the state, because operators need it then. */
     @Override
     public List<String> notReady() {
         return List.of();

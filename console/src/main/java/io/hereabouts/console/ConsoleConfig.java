@@ -82,7 +82,7 @@ public record ConsoleConfig(
     }
 
     /** How this machine reaches what is bound to an address, as the host of a URL. */
-    static String reachable(String bound) {
+    public static String reachable(String bound) {
         if (bound.equals("0.0.0.0") || bound.equals("::")) {
             return "127.0.0.1";
         }

@@ -124,6 +124,7 @@ final class Logins {
         session.putObject("permissions")
                 .put("readWorld", caller.may(Permission.READ_WORLD))
                 .put("writeWorld", caller.may(Permission.WRITE_WORLD))
+                .put("readState", caller.may(Permission.READ_STATE))
                 .put("administer", caller.may(Permission.ADMINISTER));
         session.putObject("mqtt")
                 .put("host", config.edge().getHost())

@@ -24,6 +24,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,11 +77,35 @@ final class Request {
 
     /** A query parameter; empty if it is absent. */
     String query(String name) {
-        // Javalin leaves out what it cannot decode
+        requireDecodableQuery();
+        return Objects.requireNonNullElse(http.queryParam(name), "");
+    }
+
+    /** All query parameters by name. Refuses a parameter that is not among the known ones, or is repeated. */
+    Map<String, String> parameters(List<String> known) {
+        requireDecodableQuery();
+        Map<String, String> parameters = new HashMap<>();
+        http.queryParamMap().forEach((name, values) -> {
+            if (name.isEmpty()) {
+                return;
+            }
+            if (!known.contains(name)) {
+                throw new HttpStatusException(
+                        400, name + ": unknown parameter, expected " + (known.isEmpty() ? "none" : "one of " + known));
+            }
+            if (values.size() != 1) {
+                throw new HttpStatusException(400, name + ": expected one value, found " + values.size());
+            }
+            parameters.put(name, values.get(0));
+        });
+        return parameters;
+    }
+
+    /** Javalin silently leaves out the parameters that it cannot decode. */
+    private void requireDecodableQuery() {
         parsed(
                 "query",
                 () -> URLDecoder.decode(Objects.requireNonNullElse(http.queryString(), ""), StandardCharsets.UTF_8));
-        return Objects.requireNonNullElse(http.queryParam(name), "");
     }
 
     /** A query parameter from 0 to {@code max}. */

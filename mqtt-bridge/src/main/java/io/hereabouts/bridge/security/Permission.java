@@ -9,7 +9,9 @@ public enum Permission {
     READ_WORLD,
     /** Allows adding, replacing and deleting entities. */
     WRITE_WORLD,
-    /** Allows inspecting edges, routers and all clients, disconnecting clients, and ending sessions. */
+    /** Allows reading the latest state of all entities, with locations and payloads, whatever the topic ACLs say. */
+    READ_STATE,
+    /** Allows inspecting edges, routers and clients, disconnecting clients, ending sessions, and deleting state. */
     ADMINISTER;
 
     static Permission parse(String text) {

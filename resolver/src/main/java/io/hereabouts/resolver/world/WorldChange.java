@@ -5,6 +5,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -84,6 +85,11 @@ public final class WorldChange {
     /** How many entities were touched; 0 if that is not known. */
     public int size() {
         return ids.size();
+    }
+
+    /** The entities that were added, replaced or deleted; empty if {@link #isEverything}. */
+    public Set<EntityId> ids() {
+        return Collections.unmodifiableSet(ids);
     }
 
     /** True if one of these entities may have changed. */

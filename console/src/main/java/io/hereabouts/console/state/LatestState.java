@@ -1,0 +1,232 @@
+package io.hereabouts.console.state;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.replay.PublicationSink;
+import io.hereabouts.replay.PublicationSink.SinkFailedException;
+import io.hereabouts.replay.kafka.KafkaPublicationSink;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers questions about the latest state of entities from memory, as GeoJSON, and makes the tracker forget entities.
+ * The JSON trees contain JTS geometries. Thread-safe.
+ *
+ * <p>The state is loaded in the background. Until it is complete, an answer would omit entities, so a question waits
+ * for five seconds, and is then refused by an {@link HttpStatusException} with status 503.
+ */
+public final class LatestState implements AutoCloseable {
+
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration FORGET_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Payloads may take this part of the heap. */
+    private static final int HEAP_DIVISOR = 8;
+
+    private static final String NO_TRACKER =
+            "no tracker is running, so the state is not updated; start one with 'hereabouts tracker'";
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final StateTable table = new StateTable(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    private final WorldJoin join;
+    private final Started started = new Started();
+    private final StateFollower follower;
+    private final TrackerLag trackers;
+
+    private LatestState(KafkaConnection kafka, TopicCatalogue topics, WorldModel world, MeterRegistry metrics) {
+        this.kafka = kafka;
+        this.topics = topics;
+        this.join = new WorldJoin(world, table);
+        try {
+            this.follower = started.add(new StateFollower(kafka, topics.state(), table, metrics));
+            this.trackers = started.add(new TrackerLag(kafka, topics));
+        } catch (RuntimeException e) {
+            started.close();
+            throw e;
+        }
+        Gauge.builder("hereabouts.console.state.entities", () -> table.byId().size())
+                .register(metrics);
+        Gauge.builder("hereabouts.console.state.lag", follower::lag).register(metrics);
+        Gauge.builder("hereabouts.console.state.payloads.bytes", table::payloadBytes)
+                .register(metrics);
+        Gauge.builder("hereabouts.console.state.payloads.evicted", table::evicted)
+                .register(metrics);
+    }
+
+    /**
+     * Begins to follow the Kafka topic {@code state}, and returns without waiting for Kafka.
+     *
+     * @param world to be closed after the result
+     */
+    public static LatestState follow(
+            KafkaConnection kafka, TopicCatalogue topics, WorldModel world, MeterRegistry metrics) {
+        LatestState state = new LatestState(kafka, topics, world, metrics);
+        state.follower.start();
+        return state;
+    }
+
+    /**
+     * Returns the state of one entity as a Feature.
+     *
+     * @throws HttpStatusException 404 if the entity has no state
+     */
+    public ObjectNode feature(EntityId id) throws InterruptedException {
+        List<String> warnings = new ArrayList<>();
+        ObjectNode behind = prepare(warnings);
+        TrackedEntity entity = table.byId().get(id.value());
+        if (entity == null) {
+            warnings.add(0, "entity '" + id + "' has no state");
+            throw new HttpStatusException(404, String.join("; ", warnings));
+        }
+        return complete(StateFeatures.of(entity, OptionalDouble.empty()), behind, warnings);
+    }
+
+    /**
+     * Returns one page of the entities that a query selects, as a FeatureCollection.
+     *
+     * @param descriptor the neighborhood to search in, if any
+     * @throws HttpStatusException as {@link QueryParser#parse}; 422 if the search makes no progress in three seconds
+     */
+    public ObjectNode search(QueryParser parser, @Nullable NeighborhoodDescriptor descriptor)
+            throws UnresolvableException, WorldUnavailableException, InterruptedException {
+        StateQuery query = parser.parse(descriptor, Instant.now());
+        List<String> warnings = new ArrayList<>();
+        ObjectNode behind = prepare(warnings);
+        Page page;
+        try {
+            page = query.run(table, deadline());
+        } catch (TooComplexException e) {
+            throw new HttpStatusException(422, String.valueOf(e.getMessage()));
+        }
+        warnings.addAll(parser.warnings(query, page));
+        if (query.selection().filter() != null && table.evicted() > 0) {
+            warnings.add("the filter did not see the payloads of " + table.evicted()
+                    + " entities, which do not fit into memory; give the console a larger heap (-Xmx)");
+        }
+        ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
+        ArrayNode features = collection.putArray("features");
+        page.matches().forEach(match -> features.add(StateFeatures.of(match.entity(), match.metres())));
+        collection.put("next", Objects.toString(page.next(), null));
+        return complete(collection, behind, warnings);
+    }
+
+    /** Makes the table ready for a question, adds warnings about its age, and returns how far it is behind. */
+    private ObjectNode prepare(List<String> warnings) throws InterruptedException {
+        if (!follower.awaitLoaded(LOAD_TIMEOUT)) {
+            throw new HttpStatusException(
+                    503,
+                    follower.outage()
+                            .orElseGet(() -> "the console is still loading Kafka topic " + topics.state() + ", with "
+                                    + follower.lag() + " records to go; try again later"));
+        }
+        ObjectNode behind = behind(warnings);
+        try {
+            join.update();
+        } catch (WorldUnavailableException e) {
+            warnings.add("categories and fixed places may be missing or outdated: " + e.getMessage());
+        }
+        return behind;
+    }
+
+    private ObjectNode behind(List<String> warnings) throws InterruptedException {
+        ObjectNode behind = JsonNodeFactory.instance.objectNode();
+        Optional<TrackerLag.Status> status = trackers.status();
+        Optional<String> outage = follower.outage();
+        if (status.isEmpty() || outage.isPresent()) {
+            warnings.add("the state may be outdated: "
+                    + outage.orElse("Kafka does not answer about the consumer group of the trackers"));
+            return behind.put("tracker", "unknown").putNull("records");
+        }
+        if (!status.get().isRunning()) {
+            warnings.add(NO_TRACKER);
+        }
+        return behind.put("tracker", status.get().isRunning() ? "running" : "stopped")
+                .put("records", status.get().publications() + follower.lag());
+    }
+
+    private static ObjectNode complete(ObjectNode answer, ObjectNode behind, List<String> warnings) {
+        answer.set("behind", behind);
+        warnings.forEach(answer.putArray("warnings")::add);
+        return answer;
+    }
+
+    private static WorkBudget deadline() {
+        long end = System.nanoTime() + SEARCH_TIMEOUT.toNanos();
+        return steps -> {
+            if (System.nanoTime() - end > 0) {
+                throw new TooComplexException("the search found nothing within " + SEARCH_TIMEOUT.toSeconds()
+                        + " s; limit it by within or bbox, or use a simpler geofence or filter");
+            }
+        };
+    }
+
+    /**
+     * Asks the tracker to forget entities, and returns when Kafka has the requests. A request travels among the
+     * publications of its entity, so it removes what was published before it, and nothing that is published later.
+     *
+     * @throws HttpStatusException 503 if Kafka does not take all requests; it may have taken some
+     */
+    public void forget(Collection<EntityId> ids) throws InterruptedException {
+        // Forgetting is rare, and a sink is of no use after a failure, so each call opens its own.
+        try (PublicationSink sink =
+                KafkaPublicationSink.open(kafka, topics, KafkaPublicationSink.DEFAULT_IN_FLIGHT, FORGET_TIMEOUT)) {
+            for (EntityId id : ids) {
+                sink.send(id, forgetRequest());
+            }
+            sink.flush();
+        } catch (SinkFailedException e) {
+            throw new HttpStatusException(503, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Publication forgetRequest() {
+        return Publication.newBuilder()
+                .setTopic(TrackerTopics.FORGET)
+                .setPublicationId(UUID.randomUUID().toString().replace("-", ""))
+                .setPublisher("hereabouts-console")
+                .setEdge("")
+                .setQos(1)
+                .setRetain(false)
+                .setEventTime(System.currentTimeMillis())
+                .setUserProperties(List.of())
+                .setPayload(ByteBuffer.allocate(0))
+                .build();
+    }
+
+    /** Says why the state will never be updated again, if that is so. */
+    public Optional<String> dead() {
+        return follower.dead();
+    }
+
+    @Override
+    public void close() {
+        started.close();
+    }
+}

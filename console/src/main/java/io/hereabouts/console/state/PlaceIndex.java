@@ -1,0 +1,235 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.geofence.Location;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.Envelope;
+
+/**
+ * A quadtree of entities over longitude and latitude. An entity is filed by the center of its bounding box, and every
+ * node has the bounding box of all entities below it, so lines and areas need no special treatment.
+ *
+ * <p>Immutable: a change copies one path of at most 33 nodes and shares the rest. A query therefore needs no lock, and
+ * sees each moving entity exactly once, however long the query takes. JTS has no index that can be changed and also
+ * finds nearest neighbors.
+ */
+final class PlaceIndex {
+
+    private static final int LEAF_CAPACITY = 16;
+    private static final int QUADRANTS = 4;
+
+    /** A cell of this level is about 2 m wide. */
+    private static final int SPATIAL_LEVELS = 24;
+
+    /** The further levels divide the entities of one cell by their serial numbers, so that leaves stay small. */
+    private static final int LEVELS = SPATIAL_LEVELS + Short.SIZE / 2;
+
+    private static final TrackedEntity[] NO_ENTITIES = {};
+    private static final PlaceIndex[] NO_CHILDREN = {};
+
+    static final PlaceIndex EMPTY = new PlaceIndex(NO_ENTITIES);
+
+    private final TrackedEntity[] entities;
+    private final PlaceIndex[] children;
+    private final Envelope box = new Envelope();
+    private final int size;
+
+    private PlaceIndex(TrackedEntity[] entities) {
+        this.entities = entities;
+        this.children = NO_CHILDREN;
+        this.size = entities.length;
+        for (TrackedEntity entity : entities) {
+            box.expandToInclude(entity.box());
+        }
+    }
+
+    private PlaceIndex(PlaceIndex[] children) {
+        this.entities = NO_ENTITIES;
+        this.children = children;
+        int sum = 0;
+        for (PlaceIndex child : children) {
+            box.expandToInclude(child.box);
+            sum += child.size;
+        }
+        this.size = sum;
+    }
+
+    /** Returns an index that also has this entity, unless the entity has no place. */
+    PlaceIndex with(TrackedEntity entity) {
+        return entity.hasPlace() ? with(entity, path(entity), 0) : this;
+    }
+
+    /** Returns an index without this very object. */
+    PlaceIndex without(TrackedEntity entity) {
+        return entity.hasPlace() ? without(entity, path(entity), 0) : this;
+    }
+
+    private PlaceIndex with(TrackedEntity entity, long path, int level) {
+        if (children.length > 0) {
+            int quadrant = quadrant(path, level);
+            return replacing(quadrant, children[quadrant].with(entity, path, level + 1));
+        }
+        TrackedEntity[] all = Arrays.copyOf(entities, size + 1);
+        all[size] = entity;
+        return of(all, level);
+    }
+
+    private static PlaceIndex of(TrackedEntity[] entities, int level) {
+        if (entities.length == 0) {
+            return EMPTY;
+        }
+        if (entities.length <= LEAF_CAPACITY || level == LEVELS) {
+            return new PlaceIndex(entities);
+        }
+        PlaceIndex[] children = new PlaceIndex[QUADRANTS];
+        Arrays.setAll(
+                children,
+                quadrant -> of(
+                        Stream.of(entities)
+                                .filter(entity -> quadrant(path(entity), level) == quadrant)
+                                .toArray(TrackedEntity[]::new),
+                        level + 1));
+        return new PlaceIndex(children);
+    }
+
+    private PlaceIndex without(TrackedEntity entity, long path, int level) {
+        if (size > LEAF_CAPACITY / 2 && children.length > 0) {
+            int quadrant = quadrant(path, level);
+            return replacing(quadrant, children[quadrant].without(entity, path, level + 1));
+        }
+        // This is a leaf, or a subtree that has become small enough to be one.
+        List<TrackedEntity> rest = new ArrayList<>(size);
+        collect(any -> true, size, rest);
+        rest.remove(entity);
+        return of(rest.toArray(NO_ENTITIES), level);
+    }
+
+    private PlaceIndex replacing(int quadrant, PlaceIndex child) {
+        PlaceIndex[] changed = children.clone();
+        changed[quadrant] = child;
+        return new PlaceIndex(changed);
+    }
+
+    /** The quadrant of the entity at each level, two bits for each, beginning with the highest bits. */
+    private static long path(TrackedEntity entity) {
+        Coordinate center = entity.box().centre();
+        int column = cell((center.x + 180) / 360);
+        int row = cell((center.y + 90) / 180);
+        long path = 0;
+        for (int bit = SPATIAL_LEVELS - 1; bit >= 0; bit--) {
+            path = (path << 2) | (((row >> bit) & 1) << 1) | ((column >> bit) & 1);
+        }
+        // Consecutive serial numbers differ in their lowest bits, so those bits come first.
+        return (path << Short.SIZE) | (Integer.reverse(entity.serial()) >>> Short.SIZE);
+    }
+
+    private static int cell(double fraction) {
+        int cells = 1 << SPATIAL_LEVELS;
+        return Math.min(cells - 1, (int) (fraction * cells));
+    }
+
+    private static int quadrant(long path, int level) {
+        return (int) (path >>> (2 * (LEVELS - 1 - level))) & (QUADRANTS - 1);
+    }
+
+    /**
+     * Finds the entities whose bounding boxes pass a test, in no particular order.
+     *
+     * @param boxTest must also pass every box that contains a box that passes
+     * @return empty if there are more than {@code limit} such entities
+     */
+    Optional<List<TrackedEntity>> candidates(Predicate<Envelope> boxTest, int limit) {
+        List<TrackedEntity> found = new ArrayList<>();
+        collect(boxTest, limit, found);
+        return found.size() > limit ? Optional.empty() : Optional.of(found);
+    }
+
+    private void collect(Predicate<Envelope> boxTest, int limit, List<TrackedEntity> found) {
+        if (size == 0 || found.size() > limit || !boxTest.test(box)) {
+            return;
+        }
+        for (TrackedEntity entity : entities) {
+            if (boxTest.test(entity.box())) {
+                found.add(entity);
+            }
+        }
+        for (PlaceIndex child : children) {
+            child.collect(boxTest, limit, found);
+        }
+    }
+
+    /** Receives entities in the order of their distance. */
+    interface Neighbors {
+
+        /** Returns false to end the search. */
+        boolean accept(TrackedEntity entity, double metres);
+    }
+
+    /**
+     * Visits the entities that pass a test, nearest first, and those at the same distance in the order of their ids.
+     * This is the best-first search of Hjaltason and Samet (1999).
+     *
+     * @param boxTest as for {@link #candidates}
+     * @throws TooComplexException if the budget is exceeded
+     */
+    void nearest(
+            Location origin,
+            Predicate<Envelope> boxTest,
+            Predicate<TrackedEntity> test,
+            WorkBudget budget,
+            Neighbors neighbors) {
+        Distances distances = new Distances(origin, budget);
+        PriorityQueue<Pending> queue = new PriorityQueue<>(Pending.ORDER);
+        queue.add(new Pending(0, this, null, false));
+        while (!queue.isEmpty()) {
+            Pending next = queue.remove();
+            TrackedEntity entity = next.entity();
+            if (entity == null) {
+                next.node().expand(distances, boxTest, test, queue);
+            } else if (!next.isExact()) {
+                queue.add(new Pending(distances.to(entity.geometry()), next.node(), entity, true));
+            } else if (!neighbors.accept(entity, next.metres())) {
+                return;
+            }
+        }
+    }
+
+    private void expand(
+            Distances distances, Predicate<Envelope> boxTest, Predicate<TrackedEntity> test, Queue<Pending> queue) {
+        for (PlaceIndex child : children) {
+            if (child.size > 0 && boxTest.test(child.box)) {
+                queue.add(new Pending(distances.atLeast(child.box), child, null, false));
+            }
+        }
+        for (TrackedEntity entity : entities) {
+            if (test.test(entity)) {
+                // The distance to a line or an area is expensive, so it is computed only when that entity is next.
+                Location point = entity.point();
+                double metres = point == null ? distances.atLeast(entity.box()) : distances.to(point);
+                queue.add(new Pending(metres, this, entity, point != null));
+            }
+        }
+    }
+
+    /**
+     * A node that the search has not opened yet, or an entity of that node.
+     *
+     * @param metres the distance if {@code isExact}, or else a lower bound of it
+     */
+    private record Pending(double metres, PlaceIndex node, @Nullable TrackedEntity entity, boolean isExact) {
+
+        static final Comparator<Pending> ORDER = Comparator.comparingDouble(Pending::metres)
+                .thenComparing(Pending::isExact)
+                .thenComparing(each -> each.entity == null ? "" : each.entity.id());
+    }
+}

@@ -1,0 +1,183 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.state.Page.Cursor;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.text.Decimals;
+import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnknownCategory;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.schemas.expression.ContentFilter;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the parameters of one request to {@code /api/state}, and resolves what they name in the world model. A bad
+ * parameter causes an {@link HttpStatusException} with status 400, whose message begins with the parameter's name.
+ * For one thread.
+ */
+public final class QueryParser {
+
+    /** The names of all parameters. */
+    public static final List<String> PARAMETERS =
+            List.of("within", "bbox", "near", "category", "prefix", "max-age", "filter", "limit", "after");
+
+    /** The most entities that a page can have. */
+    public static final int MAX_LIMIT = 10_000;
+
+    private static final int DEFAULT_LIMIT = 100;
+
+    /** Finds the variable {@code properties}, but not a field or a quoted key with that name. */
+    private static final Pattern PROPERTIES = Pattern.compile("(?<![\\w.'\"])properties\\b");
+
+    private final Map<String, String> parameters;
+    private final Caller caller;
+    private final WorldModel world;
+    private final List<UnknownCategory> unknownCategories = new ArrayList<>();
+
+    /** @param parameters the decoded values, by names from {@link #PARAMETERS} */
+    public QueryParser(Map<String, String> parameters, Caller caller, WorldModel world) {
+        this.parameters = parameters;
+        this.caller = caller;
+        this.world = world;
+    }
+
+    /**
+     * Creates the query.
+     *
+     * @param descriptor the neighborhood to search in, if any; the caller has to be authorized for it already
+     * @param now the time from which {@code max-age} counts
+     * @throws HttpStatusException 400 for a bad parameter; 401 or 403 if a parameter needs {@code read-world}
+     */
+    public StateQuery parse(@Nullable NeighborhoodDescriptor descriptor, Instant now)
+            throws UnresolvableException, WorldUnavailableException {
+        Location origin = read("near", QueryParser::location).orElse(null);
+        Cursor after = read("after", Cursor::parse).orElse(Cursor.START);
+        int limit = read("limit", text -> integer(text, 1, MAX_LIMIT)).orElse(DEFAULT_LIMIT);
+        long heardSince = read("max-age", text -> integer(text, 0, Integer.MAX_VALUE))
+                .map(seconds -> now.minusSeconds(seconds).toEpochMilli())
+                .orElse(Long.MIN_VALUE);
+        Category category = read("category", Category::of).orElse(null);
+        Selection.Filter filter = read("filter", this::filter).orElse(null);
+
+        List<SearchArea> areas = new ArrayList<>();
+        read("bbox", QueryParser::boundingBox).map(SearchArea::of).ifPresent(areas::add);
+        Optional<Geofence> within = read("within", GeofenceCodec::readSent);
+        if (within.isPresent()) {
+            areas.add(SearchArea.of(area(within.get(), origin)));
+        }
+
+        List<EntityId> members = null;
+        if (descriptor != null) {
+            Resolution resolution = world.resolve(descriptor);
+            members = descriptor.takesAnyEntity() ? null : resolution.selected();
+            descriptor.movingStage().ifPresent(stage -> areas.add(SearchArea.of(stage, resolution.movingReferences())));
+            unknownCategories.addAll(UnknownCategory.in(descriptor, resolution, world));
+        }
+        String prefix = parameters.getOrDefault("prefix", "");
+        return new StateQuery(
+                new Selection(areas, members, prefix, category, heardSince, filter), origin, after, limit);
+    }
+
+    /** Names the categories of the query that no entity of the world has, if the caller may know that. */
+    List<String> warnings(StateQuery query, Page page) throws WorldUnavailableException {
+        List<UnknownCategory> unknown = new ArrayList<>(unknownCategories);
+        Category category = query.selection().category();
+        if (category != null && page.matches().isEmpty() && caller.may(Permission.READ_WORLD)) {
+            unknown.addAll(world.unknownCategories(new TreeSet<>(List.of(category))));
+        }
+        return unknown.isEmpty() ? List.of() : List.of(UnknownCategory.warning(unknown));
+    }
+
+    private Selection.Filter filter(String expression) {
+        if (PROPERTIES.matcher(expression).find()) {
+            caller.require(Permission.READ_WORLD);
+        }
+        return new Selection.Filter(ContentFilter.compile(expression), caller.may(Permission.READ_WORLD));
+    }
+
+    private Area area(Geofence geofence, @Nullable Location origin) throws WorldUnavailableException {
+        if (geofence instanceof Geofence.Around around) {
+            if (origin == null) {
+                throw new HttpStatusException(400, "within: AROUND needs the parameter near as its center");
+            }
+            return around.at(origin);
+        }
+        if (geofence instanceof Geofence.OfEntity of) {
+            caller.require(Permission.READ_WORLD);
+            PhysicalEntity entity = world.entity(of.entity())
+                    .orElseThrow(() -> new HttpStatusException(400, "within: unknown entity '" + of.entity() + "'"));
+            try {
+                return new Polygons(entity.geometry());
+            } catch (IllegalArgumentException e) {
+                throw new HttpStatusException(
+                        400,
+                        "within: entity '" + of.entity() + "' is not an area;"
+                                + " to search around it, use CIRCLE, or POST a descriptor with a moving stage");
+            }
+        }
+        return (Area) geofence;
+    }
+
+    private <T> Optional<T> read(String name, Function<String, T> parser) {
+        try {
+            return Optional.ofNullable(parameters.get(name)).map(parser);
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, name + ": " + e.getMessage());
+        }
+    }
+
+    private static Location location(String text) {
+        double[] degrees = numbers(text, "lon,lat");
+        return new Location(degrees[0], degrees[1]);
+    }
+
+    /** The box crosses the antimeridian if west is greater than east (RFC 7946, 5.2). */
+    private static Area boundingBox(String text) {
+        double[] degrees = numbers(text, "west,south,east,north");
+        if (degrees[1] >= degrees[3] || degrees[0] == degrees[2]) {
+            throw new IllegalArgumentException("is empty, expected west,south,east,north with south below north");
+        }
+        return (Area) GeofenceCodec.read(IntStream.of(0, 2, 3, 1)
+                .mapToObj(i -> Decimals.format(degrees[i]))
+                .collect(Collectors.joining(", ", "ENVELOPE (", ")")));
+    }
+
+    /** @param form the names of the numbers, separated by commas */
+    private static double[] numbers(String text, String form) {
+        List<String> parts = Stream.of(text.split(",", -1)).map(String::strip).toList();
+        if (parts.size() != form.split(",", -1).length || !parts.stream().allMatch(Decimals::isDecimal)) {
+            throw new IllegalArgumentException("is '" + text + "', expected " + form + " in degrees");
+        }
+        return parts.stream().mapToDouble(Decimals::parse).toArray();
+    }
+
+    private static int integer(String text, int min, int max) {
+        if (!text.matches("\\d{1,10}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
+            throw new IllegalArgumentException("is '" + text + "', expected a whole number from " + min + " to " + max);
+        }
+        return Integer.parseInt(text);
+    }
+}

@@ -1,0 +1,118 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.kafka.ConsumerLag;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Reads the committed records of the Kafka topic {@code state} into a table, on a thread of its own. Starting does not
+ * wait for Kafka. A bad record is counted and skipped. Thread-safe.
+ */
+final class StateFollower implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateFollower.class);
+
+    private final String topic;
+    private final StateTable table;
+    private final Counter badRecords;
+    private final TopicReader reader;
+    private final TopicFollower follower;
+
+    /** Opens when the records that the Kafka topic had at the start have been read. */
+    private volatile CountDownLatch loaded = new CountDownLatch(1);
+
+    /** The offsets at which loading ends; null until they are known. Only the follower's thread uses this field. */
+    private @Nullable Map<TopicPartition, Long> ends;
+
+    StateFollower(KafkaConnection kafka, String topic, StateTable table, MeterRegistry metrics) {
+        this.topic = topic;
+        this.table = table;
+        this.badRecords = metrics.counter("hereabouts.console.state.bad.records");
+        this.reader = TopicReader.open(TopicReader.longPolling(kafka.committedConsumer("hereabouts-console-state")));
+        this.follower = new TopicFollower(reader, this::poll);
+    }
+
+    void start() {
+        follower.start();
+    }
+
+    private void poll() {
+        if (ends == null) {
+            reader.assign(topic).seekToBeginning(reader.consumer().assignment());
+            ends = reader.consumer().endOffsets(reader.consumer().assignment());
+        }
+        if (loaded.getCount() > 0 && reader.hasReached(ends)) {
+            LOG.debug("Loaded Kafka topic {}", topic);
+            loaded.countDown();
+        }
+        try {
+            reader.poll().forEach(this::apply);
+        } catch (OffsetOutOfRangeException e) {
+            // The Kafka topic was truncated or created again, and no tombstones will come for the lost entities.
+            if (loaded.getCount() == 0) {
+                loaded = new CountDownLatch(1);
+            }
+            ends = null;
+            table.clear();
+            throw e;
+        }
+    }
+
+    private void apply(ConsumerRecord<byte[], byte[]> record) {
+        try {
+            table.apply(EntityId.of(new String(record.key(), StandardCharsets.UTF_8)), record.value());
+        } catch (UndecodableException | IllegalArgumentException e) {
+            LOG.atLevel(badRecords.count() == 0 ? Level.WARN : Level.DEBUG)
+                    .log(
+                            "Skipping record {} of partition {} of Kafka topic {}: {}",
+                            record.offset(),
+                            record.partition(),
+                            topic,
+                            e.getMessage());
+            badRecords.increment();
+        }
+    }
+
+    /** Waits until the table has all records that the Kafka topic had at the start; false after the timeout. */
+    boolean awaitLoaded(Duration timeout) throws InterruptedException {
+        return loaded.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** The number of records that have not been read, as of the last fetch; 0 before the first fetch. */
+    long lag() {
+        double lag = ConsumerLag.of(reader.consumer().metrics(), topic);
+        return Double.isNaN(lag) ? 0 : (long) lag;
+    }
+
+    /** Says why the Kafka topic cannot be read at present, if it cannot. */
+    Optional<String> outage() {
+        return follower.notReady().stream().findFirst();
+    }
+
+    Optional<String> dead() {
+        return follower.dead();
+    }
+
+    @Override
+    public void close() {
+        follower.close();
+    }
+}

@@ -1,0 +1,154 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.console.state.Page.Cursor;
+import io.hereabouts.console.state.Page.Match;
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/** The search for one page of entities in a {@link StateTable}. For one thread. */
+public final class StateQuery {
+
+    /**
+     * An area with at most this many candidates is searched by place, and the candidates are sorted for every page.
+     * With more candidates, it is cheaper to walk through the entities in the order of their ids.
+     */
+    private static final int MAX_SORTED = 20_000;
+
+    /** A page ends early when its payloads and geometries take about this much JSON. */
+    private static final int MAX_PAGE_BYTES = 4 << 20;
+
+    private static final int VERTEX_BYTES = 40;
+    private static final int GEOFENCE_BYTES = 100;
+
+    private final Selection selection;
+    private final @Nullable Location origin;
+    private final Cursor after;
+    private final int limit;
+
+    /** @param origin null to order the entities by id */
+    StateQuery(Selection selection, @Nullable Location origin, Cursor after, int limit) {
+        this.selection = selection;
+        this.origin = origin;
+        this.after = after;
+        this.limit = limit;
+    }
+
+    /**
+     * Creates a query for the entities that are nearest to a location.
+     *
+     * @param limit at least 1
+     */
+    public static StateQuery nearest(Location origin, int limit) {
+        return new StateQuery(Selection.ALL, origin, Cursor.START, limit);
+    }
+
+    Selection selection() {
+        return selection;
+    }
+
+    /**
+     * Finds the page. If the budget runs out, the page ends early, and the next page continues the search.
+     *
+     * @throws TooComplexException if the budget runs out before the search has made any progress
+     */
+    public Page run(StateTable table, WorkBudget budget) {
+        PageBuilder page = new PageBuilder();
+        try {
+            if (origin == null) {
+                findById(table, budget, page);
+            } else {
+                findNearest(table, origin, budget, page);
+            }
+        } catch (TooComplexException e) {
+            if (page.reached.equals(after)) {
+                throw e;
+            }
+            page.hasMore = true;
+        }
+        return new Page(page.matches, page.hasMore ? page.reached : null);
+    }
+
+    private void findNearest(StateTable table, Location from, WorkBudget budget, PageBuilder page) {
+        table.byPlace()
+                .nearest(
+                        from,
+                        selection::mayMeet,
+                        entity -> selection.contains(entity, budget),
+                        budget,
+                        (entity, metres) -> !after.isBefore(new Cursor(metres, entity.id()))
+                                || page.add(entity, OptionalDouble.of(metres)));
+    }
+
+    private void findById(StateTable table, WorkBudget budget, PageBuilder page) {
+        for (TrackedEntity entity : candidatesAfterCursor(table)) {
+            if (!selection.contains(entity, budget)) {
+                page.reached = new Cursor(0, entity.id());
+            } else if (!page.add(entity, OptionalDouble.empty())) {
+                return;
+            }
+        }
+    }
+
+    /** The entities that may be selected, in the order of their ids. */
+    private Iterable<TrackedEntity> candidatesAfterCursor(StateTable table) {
+        NavigableMap<String, TrackedEntity> byId = table.byId();
+        List<EntityId> members = selection.members();
+        Optional<List<TrackedEntity>> few = Optional.empty();
+        if (members != null && members.size() <= MAX_SORTED) {
+            few = Optional.of(members.stream()
+                    .flatMap(id -> Stream.ofNullable(byId.get(id.value())))
+                    .toList());
+        } else if (!selection.areas().isEmpty()) {
+            few = table.byPlace().candidates(selection::mayMeet, MAX_SORTED);
+        }
+        if (few.isPresent()) {
+            return few.get().stream()
+                    .filter(entity -> entity.id().compareTo(after.id()) > 0)
+                    .sorted(Comparator.comparing(TrackedEntity::id))
+                    .toList();
+        }
+        String prefix = selection.prefix();
+        NavigableMap<String, TrackedEntity> rest =
+                after.id().compareTo(prefix) < 0 ? byId.tailMap(prefix, true) : byId.tailMap(after.id(), false);
+        // A stream of the view itself would first count all of its entries.
+        return () -> StreamSupport.stream(
+                        Spliterators.spliteratorUnknownSize(rest.values().iterator(), Spliterator.ORDERED), false)
+                .takeWhile(entity -> entity.id().startsWith(prefix))
+                .iterator();
+    }
+
+    private final class PageBuilder {
+
+        private final List<Match> matches = new ArrayList<>();
+        private long bytes;
+        private Cursor reached = after;
+        private boolean hasMore;
+
+        /** Adds a match, or returns false if the page is full. */
+        boolean add(TrackedEntity entity, OptionalDouble metres) {
+            if (matches.size() == limit || bytes > MAX_PAGE_BYTES) {
+                hasMore = true;
+                return false;
+            }
+            matches.add(new Match(entity, metres));
+            bytes += entity.payloads().bytes()
+                    + (long) VERTEX_BYTES * entity.geometry().getNumPoints()
+                    + (long) GEOFENCE_BYTES * entity.geofences().size();
+            reached = new Cursor(metres.orElse(0), entity.id());
+            return true;
+        }
+    }
+}

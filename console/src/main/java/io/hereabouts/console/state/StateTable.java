@@ -1,0 +1,167 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest state of all entities in memory, by id and by place. A change takes logarithmic time. Thread-safe: writers
+ * take turns, and readers never wait.
+ */
+public final class StateTable {
+
+    /** Beyond this many entities, one scan of the world model is cheaper than a lookup for each entity. */
+    private static final int MAX_LOOKUPS = 2_000;
+
+    private final ConcurrentNavigableMap<String, TrackedEntity> byId = new ConcurrentSkipListMap<>();
+    private volatile PlaceIndex byPlace = PlaceIndex.EMPTY;
+
+    private final long maxPayloadBytes;
+
+    // The remaining fields are guarded by this.
+
+    /** The payloads that are in memory, the least recently written first. */
+    private final Set<Payloads> payloads = new LinkedHashSet<>();
+
+    private long payloadBytes;
+    private int evicted;
+    private short serial;
+
+    /** The entities that have to be looked up in the world model; null if that is true of all entities. */
+    private @Nullable Set<String> unjoined = new HashSet<>();
+
+    /** @param maxPayloadBytes the heap for payloads; beyond it, those that were written longest ago are evicted */
+    public StateTable(long maxPayloadBytes) {
+        this.maxPayloadBytes = maxPayloadBytes;
+    }
+
+    /**
+     * Applies a record of the Kafka topic {@code state}.
+     *
+     * @param value a framed {@link EntityState}, which must not be changed afterwards; null for a tombstone
+     * @throws UndecodableException if the value is no valid state; the table is then unchanged
+     */
+    public synchronized void apply(EntityId id, byte @Nullable [] value) throws UndecodableException {
+        TrackedEntity before = byId.get(id.value());
+        TrackedEntity after = value == null ? null : decode(id.value(), value, before);
+        replace(before, after);
+        if (before != null) {
+            release(before.payloads());
+        } else if (after != null) {
+            markUnjoined(after.id());
+        }
+        if (after != null && !after.payloads().equals(Payloads.NONE)) {
+            retain(after.payloads());
+        }
+    }
+
+    private TrackedEntity decode(String id, byte[] value, @Nullable TrackedEntity before) throws UndecodableException {
+        EntityState state = Framing.decode(value, EntityState.class);
+        StateFix fix = state.getFix();
+        if (fix != null && !Location.isValid(fix.getLon(), fix.getLat())) {
+            throw new UndecodableException("the fix is outside lon -180..180, lat -90..90");
+        }
+        Payloads kept = state.getPayloads().isEmpty() ? Payloads.NONE : new Payloads(value);
+        // The map keeps its first key, so a later state shares that string.
+        return before == null
+                ? new TrackedEntity(id, state, kept, null, serial++)
+                : new TrackedEntity(before.id(), state, kept, before.physical(), serial++);
+    }
+
+    private void replace(@Nullable TrackedEntity before, @Nullable TrackedEntity after) {
+        PlaceIndex rest = before == null ? byPlace : byPlace.without(before);
+        byPlace = after == null ? rest : rest.with(after);
+        if (after != null) {
+            byId.put(after.id(), after);
+        } else if (before != null) {
+            byId.remove(before.id());
+        }
+    }
+
+    private void retain(Payloads added) {
+        payloads.add(added);
+        payloadBytes += added.bytes();
+        while (payloadBytes > maxPayloadBytes) {
+            Payloads oldest = payloads.iterator().next();
+            release(oldest);
+            oldest.evict();
+            evicted++;
+        }
+    }
+
+    private void release(Payloads removed) {
+        if (payloads.remove(removed)) {
+            payloadBytes -= removed.bytes();
+        } else if (removed.isEvicted()) {
+            evicted--;
+        }
+    }
+
+    /** Removes all entities. */
+    synchronized void clear() {
+        byId.clear();
+        byPlace = PlaceIndex.EMPTY;
+        payloads.clear();
+        payloadBytes = 0;
+        evicted = 0;
+    }
+
+    /** Notes that an entity has to be looked up in the world model, if the entity has state. */
+    synchronized void markUnjoined(String id) {
+        if (unjoined != null && byId.containsKey(id) && unjoined.add(id) && unjoined.size() > MAX_LOOKUPS) {
+            markAllUnjoined();
+        }
+    }
+
+    synchronized void markAllUnjoined() {
+        unjoined = null;
+    }
+
+    /** Returns and resets the entities that have to be looked up in the world model. Empty means all entities. */
+    synchronized Optional<Set<String>> takeUnjoined() {
+        Optional<Set<String>> taken = Optional.ofNullable(unjoined);
+        unjoined = new HashSet<>();
+        return taken;
+    }
+
+    /** Joins the state of an entity, if it has any, with what the world model has under that id. */
+    synchronized void join(String id, @Nullable PhysicalEntity physical) {
+        TrackedEntity before = byId.get(id);
+        if (before != null && !Objects.equals(before.physical(), physical)) {
+            replace(before, new TrackedEntity(before, physical));
+        }
+    }
+
+    /** A live, read-only view. */
+    NavigableMap<String, TrackedEntity> byId() {
+        return Collections.unmodifiableNavigableMap(byId);
+    }
+
+    /** A snapshot. */
+    PlaceIndex byPlace() {
+        return byPlace;
+    }
+
+    synchronized long payloadBytes() {
+        return payloadBytes;
+    }
+
+    /** The number of entities whose payloads are not in memory. */
+    synchronized int evicted() {
+        return evicted;
+    }
+}

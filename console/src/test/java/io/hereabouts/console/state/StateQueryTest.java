@@ -1,0 +1,325 @@
+package io.hereabouts.console.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
+
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.state.Page.Match;
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.text.Decimals;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import net.sf.geographiclib.Geodesic;
+import net.sf.geographiclib.GeodesicData;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.locationtech.jts.io.ParseException;
+import org.locationtech.jts.io.WKTReader;
+
+/** Tests queries on a table and a world in memory. The oracle of the index is a scan. */
+class StateQueryTest {
+
+    private static final Instant NOW = Instant.parse("2026-05-04T10:15:00Z");
+    private static final Caller READER = new Caller(Optional.of("reader"), Set.of(Permission.READ_WORLD), false, false);
+
+    /** A city, both poles, both sides of the antimeridian, and the corner of the four largest cells. */
+    private static final List<Location> CLUSTERS = List.of(
+            new Location(13.4, 52.5),
+            new Location(0, 90),
+            new Location(77, -90),
+            new Location(180, 10),
+            new Location(-180, 10),
+            new Location(0, 0));
+
+    @AutoClose
+    private final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+
+    private final StateTable table = new StateTable(3_000);
+    private final WorldJoin join = new WorldJoin(world, table);
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void shouldAgreeWithAScanWhileEntitiesMoveAndAreRemoved(long seed) throws Exception {
+        Random random = new Random(seed);
+        Map<String, Location> oracle = new TreeMap<>();
+        for (int round = 0; round < 20; round++) {
+            // The table grows and shrinks in turns, so that nodes are both split and merged.
+            double removals = round % 5 < 3 ? 0.1 : 0.9;
+            for (int i = 0; i < 700; i++) {
+                String id = "van/" + random.nextInt(600);
+                if (random.nextDouble() < removals) {
+                    oracle.remove(id);
+                    table.apply(EntityId.of(id), null);
+                } else {
+                    oracle.put(id, randomLocation(random));
+                    move(id, oracle.get(id));
+                }
+            }
+            Location origin = randomLocation(random);
+            Map<String, Double> metres = new HashMap<>();
+            oracle.forEach((id, location) -> metres.put(id, origin.distance(location)));
+            String center = Decimals.format(origin.lon()) + " " + Decimals.format(origin.lat());
+            int radius = (int) Math.pow(10, random.nextDouble(2, 7));
+
+            assertThat(ids("near=" + center.replace(' ', ',') + "&limit=150"))
+                    .isEqualTo(oracle.keySet().stream()
+                            .sorted(Comparator.comparing(metres::get))
+                            .toList());
+            assertThat(ids("within=CIRCLE (" + center + ", " + radius + ")&limit=20"))
+                    .isEqualTo(scan(oracle, at -> origin.distance(at) <= radius));
+            assertThat(ids("bbox=179.5,9,-179.9,90"))
+                    .isEqualTo(scan(oracle, at -> at.lat() >= 9 && (at.lon() >= 179.5 || at.lon() <= -179.9)));
+        }
+    }
+
+    @Test
+    void shouldPageThroughALargeAreaWhoseEntitiesAreAllAtOnePlace() throws Exception {
+        List<String> all = IntStream.range(0, 20_100).mapToObj(i -> "van/" + i).toList();
+        for (String id : all) {
+            move(id, new Location(13.4, 52.5));
+        }
+        move("van/elsewhere", new Location(2.3, 48.8));
+        world.apply(ChangeSet.upsert(List.of(entity("van/7", "van", "GEOMETRYCOLLECTION EMPTY"))));
+
+        assertThat(ids("bbox=13,52,14,53&limit=7000"))
+                .isEqualTo(all.stream().sorted().toList());
+        assertThat(ids("prefix=van/2009&limit=4")).hasSize(11).startsWith("van/2009", "van/20090");
+        assertThat(ids("category=van")).containsExactly("van/7");
+    }
+
+    @Test
+    void shouldPlaceEntitiesWithoutAFixWhereTheWorldHasThem() throws Exception {
+        world.apply(ChangeSet.upsert(List.of(
+                entity("road/1", "road", "LINESTRING (-1 0, 1 0)"),
+                entity("park/1", "park", "POLYGON ((0 0.0005, 1 0.0005, 1 1, 0 1, 0 0.0005))"),
+                entity("van/1", "van", "POINT (0.5 0.001)"),
+                entity("mute/1", "road", "POINT (0.5 0.001)"))));
+        publish("road/1");
+        publish("park/1");
+        publish("nowhere/1");
+        move("van/1", new Location(0.5, 0.003));
+
+        List<Match> nearest = matches("near=0.5,0.001", null);
+        assertThat(nearest).extracting(Match::id).containsExactly("park/1", "road/1", "van/1");
+        assertThat(nearest.get(0).metres()).hasValue(0);
+        assertThat(nearest.get(1).metres().orElseThrow()).isCloseTo(110.574, within(0.003));
+        assertThat(ids("within=CIRCLE (0.5 0.001, 111)")).containsExactly("park/1", "road/1");
+        assertThat(ids("within=AROUND (110)&near=0.5,0.001")).containsExactly("park/1");
+        assertThat(ids("within=ENTITY (park/1)")).containsExactly("park/1", "van/1");
+        assertThat(ids("limit=2")).containsExactly("nowhere/1", "park/1", "road/1", "van/1");
+
+        world.apply(ChangeSet.upsert(List.of(entity("nowhere/1", "gate", "POINT (0.5 0.0011)"))));
+        world.apply(ChangeSet.delete(List.of(EntityId.of("road/1"))));
+        publish("nowhere/1");
+
+        assertThat(ids("near=0.5,0.001")).containsExactly("park/1", "nowhere/1", "van/1");
+    }
+
+    @Test
+    void shouldSelectByNeighborhoodsWithAndWithoutAMovingStage() throws Exception {
+        world.apply(ChangeSet.upsert(List.of(
+                entity("zone/1", "zone", "POLYGON ((1 1, 2 1, 2 2, 1 2, 1 1))"),
+                entity("gate/1", "gate", "POINT (1.5 1.5)"),
+                entity("gate/2", "gate", "POINT (3 3)"),
+                entity("bus/1", "bus", "GEOMETRYCOLLECTION EMPTY"),
+                entity("bus/2", "bus", "GEOMETRYCOLLECTION EMPTY"),
+                entity("bus/3", "bus", "GEOMETRYCOLLECTION EMPTY"))));
+        for (String id : List.of("gate/1", "gate/2", "bus/3")) {
+            publish(id);
+        }
+        move("bus/1", new Location(1.5, 1.5));
+        move("bus/2", new Location(3, 3));
+        move("stranger/1", new Location(1.5, 1.5));
+
+        assertThat(inStage("'categories':['gate']")).containsExactly("gate/1");
+        assertThat(inStage("'moving':true")).containsExactly("bus/1", "gate/1", "stranger/1");
+        assertThat(inStage("'moving':true,'categories':['bus']")).containsExactly("bus/1");
+        assertThat(inStage("'moving':true,'categories':['bus'],'match':'none'")).containsExactly("bus/2");
+    }
+
+    @Test
+    void shouldSelectByCategoryAgeAndFilter() throws Exception {
+        world.apply(ChangeSet.upsert(List.of(entity("van/1", "vehicle/van", "GEOMETRYCOLLECTION EMPTY")
+                .with(new EntityProperties(Map.of("tier", "gold"))))));
+        publish("van/1", "{\"speed\": 70}", "text");
+        publish("van/2", "{\"speed\": 30}", "{\"speed\": 90}");
+        write("van/3", new EntityState(NOW.toEpochMilli() - 60_000, null, List.of(), List.of(), List.of()));
+
+        assertThat(ids("category=vehicle")).containsExactly("van/1");
+        assertThat(ids("max-age=59")).containsExactly("van/1", "van/2");
+        assertThat(ids("max-age=60")).hasSize(3);
+        assertThat(ids("filter=payload.speed > 50")).containsExactly("van/1", "van/2");
+        assertThat(ids("filter=payload.speed > 50 ? topic == 't/0' : false")).containsExactly("van/1");
+        assertThat(ids("filter=properties.tier == 'gold'")).containsExactly("van/1");
+        assertThat(ids("filter=entity.endsWith('3')")).containsExactly("van/3");
+    }
+
+    @Test
+    void shouldEvictThePayloadsThatWereWrittenLongestAgo() throws Exception {
+        String payload = "\"" + "x".repeat(1_000) + "\"";
+        for (String id : List.of("a", "b", "a", "c")) {
+            publish(id, payload);
+        }
+
+        assertThat(ids("filter=payload != ''")).containsExactly("a", "c");
+        assertThat(ids("limit=5")).containsExactly("a", "b", "c");
+        assertThat(table.evicted()).isOne();
+
+        for (String id : List.of("a", "b", "c")) {
+            table.apply(EntityId.of(id), null);
+        }
+        assertThat(table.evicted()).isZero();
+        assertThat(table.payloadBytes()).isZero();
+    }
+
+    @Test
+    void shouldContinueOnTheNextPageWhenTheBudgetRunsOut() throws Exception {
+        for (int i = 10; i < 40; i++) {
+            publish("van/" + i);
+        }
+        String query = "filter=entity == 'van/39'";
+
+        Page first = parse(query, null).run(table, WorkBudget.UNLIMITED.limitedTo(200, "late"));
+        StateQuery rest = parse(query + "&after=" + first.next(), null);
+        Page second = rest.run(table, WorkBudget.UNLIMITED.limitedTo(200, "late"));
+
+        assertThat(first.matches()).isEmpty();
+        assertThat(second.matches()).extracting(Match::id).containsExactly("van/39");
+        assertThat(second.next()).isNull();
+        assertThatThrownBy(() -> rest.run(table, WorkBudget.UNLIMITED.limitedTo(0, "late")))
+                .isInstanceOf(TooComplexException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "near=13.4",
+                "near=52.5,113.4",
+                "near=NaN,0",
+                "bbox=1,2,3",
+                "bbox=1,4,3,2",
+                "bbox=1,2,300,4",
+                "within=",
+                "within=POINT (1 2)",
+                "within=AROUND (5)",
+                "within=ENTITY (unknown)",
+                "within=ENTITY (gate/1)",
+                "category=a//b",
+                "max-age=-1",
+                "filter=payload >",
+                "limit=0",
+                "limit=10001",
+                "after=7"
+            })
+    void shouldNameTheParameterThatIsWrong(String query) throws Exception {
+        world.apply(ChangeSet.upsert(List.of(entity("gate/1", "gate", "POINT (1 1)"))));
+
+        assertThatThrownBy(() -> parse(query, null))
+                .hasMessageStartingWith(query.substring(0, query.indexOf('=')) + ": ")
+                .hasFieldOrPropertyWithValue("status", 400);
+    }
+
+    private static List<String> scan(Map<String, Location> oracle, Predicate<Location> test) {
+        return oracle.entrySet().stream()
+                .filter(each -> test.test(each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static Location randomLocation(Random random) {
+        Location cluster = CLUSTERS.get(random.nextInt(CLUSTERS.size()));
+        if (random.nextInt(4) == 0) {
+            return cluster;
+        }
+        GeodesicData moved = Geodesic.WGS84.Direct(
+                cluster.lat(), cluster.lon(), random.nextDouble(360), Math.pow(10, random.nextDouble(7.3)));
+        return new Location(moved.lon2, moved.lat2);
+    }
+
+    private static PhysicalEntity entity(String id, String category, String wkt) throws ParseException {
+        return new PhysicalEntity(
+                EntityId.of(id), new WKTReader().read(wkt), new TreeSet<>(List.of(Category.of(category))));
+    }
+
+    private void move(String id, Location to) throws UndecodableException {
+        long now = NOW.toEpochMilli();
+        write(id, new EntityState(now, new StateFix(to.lon(), to.lat(), 0f, now), List.of(), List.of(), List.of()));
+    }
+
+    /** Writes a state without a fix, with the payloads on the topic names t/0, t/1 and so on. */
+    private void publish(String id, String... payloads) throws UndecodableException {
+        List<StatePayload> last = IntStream.range(0, payloads.length)
+                .mapToObj(i -> new StatePayload("t/" + i, 0L, StandardCharsets.UTF_8.encode(payloads[i])))
+                .toList();
+        write(id, new EntityState(NOW.toEpochMilli(), null, last, List.of(), List.of()));
+    }
+
+    private void write(String id, EntityState state) throws UndecodableException {
+        table.apply(EntityId.of(id), Framing.encode(state));
+    }
+
+    private List<String> inStage(String members) throws Exception {
+        String json = "{'stages':[{'references':['zone/1']," + members + "}]}";
+        return matches("limit=2", DescriptorParser.CANONICAL.parse(json.replace('\'', '"'))).stream()
+                .map(Match::id)
+                .toList();
+    }
+
+    private List<String> ids(String query) throws Exception {
+        return matches(query, null).stream().map(Match::id).toList();
+    }
+
+    /** Reads all pages. */
+    private List<Match> matches(String query, @Nullable NeighborhoodDescriptor descriptor) throws Exception {
+        join.update();
+        Page page = parse(query, descriptor).run(table, WorkBudget.UNLIMITED);
+        List<Match> all = new ArrayList<>(page.matches());
+        while (page.next() != null) {
+            page = parse(query + "&after=" + page.next(), descriptor).run(table, WorkBudget.UNLIMITED);
+            all.addAll(page.matches());
+        }
+        return all;
+    }
+
+    private StateQuery parse(String query, @Nullable NeighborhoodDescriptor descriptor) throws Exception {
+        Map<String, String> parameters = Stream.of(query.split("&", -1))
+                .map(each -> each.split("=", 2))
+                .collect(Collectors.toMap(each -> each[0], each -> each[1]));
+        return new QueryParser(parameters, READER, world).parse(descriptor, NOW);
+    }
+}
