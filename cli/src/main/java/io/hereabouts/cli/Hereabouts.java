@@ -7,6 +7,7 @@ import io.hereabouts.cli.admin.EdgesCommand;
 import io.hereabouts.cli.admin.ExplainCommand;
 import io.hereabouts.cli.admin.OverlayCommand;
 import io.hereabouts.cli.admin.PasswordCommand;
+import io.hereabouts.cli.admin.StateCommand;
 import io.hereabouts.cli.admin.TopicsCommand;
 import io.hereabouts.cli.client.PubCommand;
 import io.hereabouts.cli.client.SubCommand;
@@ -51,6 +52,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ComponentCommand.Console.class,
             SubCommand.class,
             PubCommand.class,
+            StateCommand.class,
             TopicsCommand.class,
             PasswordCommand.class,
             DevicesCommand.class,

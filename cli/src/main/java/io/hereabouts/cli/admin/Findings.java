@@ -16,6 +16,10 @@ final class Findings {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
+    boolean isJson() {
+        return json;
+    }
+
     /** Prints to standard error. */
     void warn(String text) {
         spec.commandLine().getErr().println("warning: " + text);

@@ -1,0 +1,109 @@
+package io.hereabouts.cli.admin;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.hereabouts.cli.common.CredentialOptions;
+import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.console.ConsoleConfig;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.StackSettings;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that say which console a command asks, and as whom; and the requests to its HTTP API. */
+final class ConsoleClient {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Reads decimal numbers exactly, because payloads are printed again. */
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .build();
+
+    @Mixin
+    private SettingsOptions options;
+
+    @Mixin
+    private CredentialOptions credentials;
+
+    @Option(
+            names = "--console",
+            paramLabel = "URL",
+            description = "such as http://localhost:8080; default: console.url, or else console.host and console.port")
+    private @Nullable String url;
+
+    private @Nullable HttpClient http;
+
+    /**
+     * Sends a request, and returns the JSON of the answer; a missing node if the answer has no body.
+     *
+     * @param path begins with a slash, and is already escaped
+     * @throws InputException if the console refuses the request as invalid
+     * @throws FailedException if the console does not answer, or refuses for another reason
+     */
+    JsonNode send(String method, String path, String body)
+            throws InputException, InvalidSettingsException, FailedException, InterruptedException {
+        URI console = console();
+        HttpRequest.Builder request = HttpRequest.newBuilder(console.resolve(path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .timeout(TIMEOUT);
+        String authorization = credentials.authorization();
+        if (authorization != null) {
+            request.header("Authorization", authorization);
+        }
+        if (http == null) {
+            http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        }
+        try {
+            HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return answer(console, response.statusCode(), response.body());
+        } catch (IOException e) {
+            throw new FailedException("the console at " + console + " does not answer ("
+                    + e.getClass().getSimpleName() + "); start it, or give its address with --console");
+        }
+    }
+
+    private static JsonNode answer(URI console, int status, String body) throws InputException, FailedException {
+        JsonNode json;
+        try {
+            json = JSON.readTree(body);
+        } catch (JsonProcessingException e) {
+            throw new FailedException(console + " answers with status " + status + ", but not as a console does");
+        }
+        if (status / 100 == 2) {
+            return json;
+        }
+        String error = json.path("error").asText("status " + status);
+        if (status == 400) {
+            throw new InputException(error);
+        }
+        throw new FailedException(EdgeOptions.advised(new HttpStatusException(status, error)));
+    }
+
+    private URI console() throws InputException, InvalidSettingsException {
+        if (url == null) {
+            StackSettings.Console settings = options.load().console();
+            url = settings.url()
+                    .orElseGet(() -> "http://" + ConsoleConfig.reachable(settings.host()) + ":" + settings.port());
+        }
+        if (!url.matches("https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?/?")) {
+            throw new InputException("--console: expected http://HOST:PORT or https://HOST:PORT");
+        }
+        return URI.create(url);
+    }
+}

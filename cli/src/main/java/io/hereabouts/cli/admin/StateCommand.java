@@ -1,0 +1,307 @@
+package io.hereabouts.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.common.Json;
+import io.hereabouts.cli.common.Plural;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code state}: where are the entities now? Asks a console, and reads all pages of its answer. */
+@Command(
+        name = "state",
+        description = {
+            "Shows the latest state of one entity, or of all entities that the options select.",
+            "It asks the console over HTTP. See docs/guides/state.md."
+        })
+public final class StateCommand implements Callable<Integer> {
+
+    private static final int DEFAULT_NEAREST = 10;
+    private static final int MAX_PAYLOAD_CHARACTERS = 60;
+
+    /** Even with the longest ids, a request to forget so many entities is within the console's size limit. */
+    private static final int PAGE_SIZE = 2_000;
+
+    @Mixin
+    private ConsoleClient console;
+
+    @Mixin
+    private Findings findings;
+
+    @Parameters(arity = "0..1", paramLabel = "ENTITY", description = "entity id")
+    private @Nullable String entity;
+
+    @Option(
+            names = "--within",
+            paramLabel = "FENCE",
+            description = "only entities in this geofence: WKT, GeoJSON, 'CIRCLE (lon lat, metres)', 'ENTITY (id)',"
+                    + " 'ENVELOPE (west, east, north, south)', with --near 'AROUND (metres)'; or a file with one")
+    private @Nullable String within;
+
+    @Option(names = "--bbox", paramLabel = "WEST,SOUTH,EAST,NORTH", description = "only entities in this box")
+    private @Nullable String bbox;
+
+    @Option(names = "--near", paramLabel = "LON,LAT", description = "order the entities by their distance from here")
+    private @Nullable String near;
+
+    @Option(
+            names = "--neighborhood",
+            paramLabel = "FILE",
+            description = "only entities in the neighborhood of this descriptor, JSON; - for standard input")
+    private @Nullable Path neighborhood;
+
+    @Option(names = "--category", paramLabel = "CATEGORY", description = "only entities of this category or below")
+    private @Nullable String category;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "only entities whose id begins with this")
+    private @Nullable String prefix;
+
+    @Option(names = "--max-age", paramLabel = "SECONDS", description = "only entities that were heard this recently")
+    private @Nullable String maxAge;
+
+    @Option(
+            names = "--filter",
+            paramLabel = "CEL",
+            description = "only entities with a last payload that passes, such as 'payload.speed > 50'")
+    private @Nullable String filter;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "at most this many entities; default: all, with --near " + DEFAULT_NEAREST)
+    private @Nullable Integer limit;
+
+    @Option(names = "--forget", description = "delete the state of the selected entities instead of showing it")
+    private boolean forget;
+
+    @Option(names = "--all", description = "confirms that --forget without a selection means all entities")
+    private boolean all;
+
+    private record Forgotten(long forgotten) {}
+
+    private final Set<String> warned = new HashSet<>();
+
+    @Override
+    public Integer call() throws Exception {
+        Map<String, String> selection = selection();
+        boolean selects = !selection.isEmpty() || neighborhood != null;
+        if (entity != null && (selects || limit != null || all)) {
+            throw new InputException("give either an entity id, or options that select entities");
+        }
+        if (limit != null && limit < 1) {
+            throw new InputException("--limit is " + limit + ", expected at least 1");
+        }
+        if (forget && entity == null && !selects && !all) {
+            throw new InputException("--forget needs an entity id, an option that selects entities, or --all");
+        }
+        if (entity != null) {
+            JsonNode feature = warn(console.send("GET", "/api/state/" + escaped(entity), ""));
+            return forget
+                    ? reportForgotten(forget(List.of(feature)))
+                    : findings.report(feature, details(feature), true);
+        }
+        return search(selection);
+    }
+
+    private Map<String, String> selection() throws InputException {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        if (within != null) {
+            // Every geofence has a bracket.
+            boolean isFile = !within.contains("(") && !within.contains("{");
+            parameters.put("within", isFile ? read("--within", Path.of(within)) : within);
+        }
+        Optional.ofNullable(bbox).ifPresent(text -> parameters.put("bbox", text));
+        Optional.ofNullable(near).ifPresent(text -> parameters.put("near", text));
+        Optional.ofNullable(category).ifPresent(text -> parameters.put("category", text));
+        // An empty prefix, as from an unset shell variable, selects nothing in particular.
+        Optional.ofNullable(prefix).filter(text -> !text.isEmpty()).ifPresent(text -> parameters.put("prefix", text));
+        Optional.ofNullable(maxAge).ifPresent(text -> parameters.put("max-age", text));
+        Optional.ofNullable(filter).ifPresent(text -> parameters.put("filter", text));
+        return parameters;
+    }
+
+    private int search(Map<String, String> parameters) throws Exception {
+        String descriptor = neighborhood == null ? "" : read("--neighborhood", neighborhood);
+        int wanted = Objects.requireNonNullElse(limit, near == null ? Integer.MAX_VALUE : DEFAULT_NEAREST);
+        // The features are kept as text, which takes a tenth of the memory.
+        ArrayNode features = JsonNodeFactory.instance.arrayNode();
+        Table table = new Table().row(columns());
+        int count = 0;
+        JsonNode page;
+        do {
+            parameters.put("limit", String.valueOf(Math.min(PAGE_SIZE, wanted - count)));
+            String query = parameters.entrySet().stream()
+                    .map(each -> each.getKey() + "=" + escaped(each.getValue()))
+                    .collect(Collectors.joining("&"));
+            page = warn(console.send(neighborhood == null ? "GET" : "POST", "/api/state?" + query, descriptor));
+            List<JsonNode> found = page.path("features").valueStream().toList();
+            count += found.size();
+            if (forget) {
+                forget(found);
+            } else if (findings.isJson()) {
+                found.forEach(feature -> features.addRawValue(new RawValue(feature.toString())));
+            } else {
+                found.forEach(feature -> table.row(cells(feature)));
+            }
+            parameters.put("after", page.path("next").asText());
+        } while (page.hasNonNull("next") && count < wanted);
+        if (forget) {
+            return reportForgotten(count);
+        }
+        ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
+        collection.set("features", features);
+        collection.set("behind", page.path("behind"));
+        List<String> lines = new ArrayList<>(count == 0 ? List.of() : table.lines());
+        lines.add(Plural.entities(count) + "; " + behind(page));
+        return findings.report(collection, lines, true);
+    }
+
+    private int forget(List<JsonNode> features) throws Exception {
+        List<String> ids =
+                features.stream().map(feature -> feature.path("id").asText()).toList();
+        if (!ids.isEmpty()) {
+            console.send("POST", "/api/state/forget", Json.of(Map.of("entities", ids)));
+        }
+        return ids.size();
+    }
+
+    private int reportForgotten(int count) {
+        return findings.report(new Forgotten(count), List.of("forgot " + Plural.entities(count)), true);
+    }
+
+    private JsonNode warn(JsonNode answer) {
+        answer.path("warnings")
+                .valueStream()
+                .map(JsonNode::asText)
+                .filter(warned::add)
+                .forEach(findings::warn);
+        return answer;
+    }
+
+    private Object[] columns() {
+        return withDistance("DISTANCE", "ENTITY", "PLACE", "LAST HEARD", "GEOFENCES", "SILENT", "LAST PAYLOAD");
+    }
+
+    private Object[] cells(JsonNode feature) {
+        JsonNode properties = feature.path("properties");
+        JsonNode payloads = properties.path("payloads");
+        String payload = payloads.isEmpty() ? "-" : payload(payloads.path(payloads.size() - 1));
+        return withDistance(
+                Math.round(properties.path("distance").asDouble()) + " m",
+                feature.path("id").asText(),
+                place(feature.path("geometry")),
+                properties.path("lastHeard").asText().replaceFirst("\\.\\d+", ""),
+                joined(properties.path("geofences").findValuesAsText("geofence").stream()),
+                joined(properties.path("silent").valueStream().map(JsonNode::asText)),
+                payload.length() > MAX_PAYLOAD_CHARACTERS
+                        ? payload.substring(0, MAX_PAYLOAD_CHARACTERS) + "…"
+                        : payload);
+    }
+
+    private Object[] withDistance(String distance, String... others) {
+        return Stream.concat(near == null ? Stream.empty() : Stream.of(distance), Stream.of(others))
+                .toArray();
+    }
+
+    private static List<String> details(JsonNode feature) {
+        JsonNode properties = feature.path("properties");
+        String place = place(feature.path("geometry"));
+        if (properties.hasNonNull("accuracy")) {
+            place += " ± " + properties.path("accuracy").asText() + " m";
+        }
+        if (properties.hasNonNull("fixTime")) {
+            place += " at " + properties.path("fixTime").asText();
+        } else if (feature.hasNonNull("geometry")) {
+            place += " in the world model";
+        }
+        Table table = new Table()
+                .row("entity", feature.path("id").asText())
+                .row("place", place)
+                .row("last heard", properties.path("lastHeard").asText());
+        properties.path("categories").forEach(each -> table.row("category", each.asText()));
+        properties.path("silent").forEach(each -> table.row("silent", each.asText()));
+        for (JsonNode each : properties.path("geofences")) {
+            table.row("geofence", texts(each, "%s of %s since %s", "geofence", "collection", "since"));
+        }
+        for (JsonNode each : properties.path("payloads")) {
+            table.row("payload", texts(each, "%s at %s: ", "topic", "time") + payload(each));
+        }
+        if (properties.path("payloads").isNull()) {
+            table.row("payload", "(not in the console's memory)");
+        }
+        return table.row("state", behind(feature)).lines();
+    }
+
+    private static String texts(JsonNode object, String format, String... fields) {
+        return String.format(
+                format,
+                Stream.of(fields).map(field -> object.path(field).asText()).toArray());
+    }
+
+    private static String place(JsonNode geometry) {
+        String type = geometry.path("type").asText("-");
+        return type.equals("Point")
+                ? geometry.at("/coordinates/0").asText() + ","
+                        + geometry.at("/coordinates/1").asText()
+                : type;
+    }
+
+    private static String payload(JsonNode last) {
+        JsonNode payload = last.path("payload");
+        return switch (last.path("encoding").asText()) {
+            case "json" -> payload.toString();
+            case "base64" -> "(Base64) " + payload.asText();
+            case "omitted" -> "(too large)";
+            default -> payload.asText();
+        };
+    }
+
+    private static String joined(Stream<String> texts) {
+        String joined = texts.distinct().collect(Collectors.joining(","));
+        return joined.isEmpty() ? "-" : joined;
+    }
+
+    private static String behind(JsonNode answer) {
+        JsonNode records = answer.at("/behind/records");
+        return records.isNumber()
+                ? Plural.of(records.asLong(), "record", "records") + " behind"
+                : "an unknown number of records behind";
+    }
+
+    private static String escaped(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private static String read(String option, Path file) throws InputException {
+        try {
+            return file.toString().equals("-")
+                    ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
+                    : Files.readString(file);
+        } catch (IOException e) {
+            throw InputException.unreadable(option + " " + file, e);
+        }
+    }
+}

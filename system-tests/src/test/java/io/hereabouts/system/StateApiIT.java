@@ -1,0 +1,277 @@
+package io.hereabouts.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.bridge.security.PasswordHash;
+import io.hereabouts.cli.admin.StateCommand;
+import io.hereabouts.console.Console;
+import io.hereabouts.console.ConsoleConfig;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.avro.StateGeofence;
+import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** {@code /api/state} and {@code hereabouts state} on a console alone. The test writes the Kafka topic state itself. */
+@SuppressWarnings("NullAway.Init")
+class StateApiIT {
+
+    private static final long TIME = Instant.parse("2026-05-04T10:15:00Z").toEpochMilli();
+    private static final Started STARTED = new Started();
+    private static final MeterRegistry METRICS = new SimpleMeterRegistry();
+
+    @TempDir
+    static Path directory;
+
+    private static KafkaConnection kafka;
+    private static TopicCatalogue topics;
+    private static KafkaProducer<byte[], byte[]> tracker;
+    private static URI console;
+    private static ApiClient admin;
+
+    @BeforeAll
+    static void start() throws Exception {
+        TestKafka shared = STARTED.add(TestKafka.shared());
+        Path security = Files.writeString(
+                directory.resolve("security.yaml"),
+                """
+                users:
+                  admin: {password: '%1$s', roles: [all]}
+                  state: {password: '%1$s', roles: [state]}
+                  world: {password: '%1$s', roles: [world]}
+                roles:
+                  all: {permissions: [read-state, read-world, administer]}
+                  state: {permissions: [read-state]}
+                  world: {permissions: [read-world], subscribe: [{topics: '#'}]}
+                """
+                        .formatted(PasswordHash.of("secret")));
+        StackSettings settings = Settings.load(
+                Optional.empty(),
+                Map.of(
+                        "topics.prefix",
+                        shared.prefix(),
+                        "topics.partitions",
+                        "2",
+                        "console.port",
+                        "0",
+                        "security.file",
+                        security.toString()),
+                Map.of());
+        kafka = KafkaConnection.to(shared.bootstrapServers());
+        topics = Settings.topics(settings);
+        try (TopicAdmin topicAdmin = new TopicAdmin(kafka, topics)) {
+            topicAdmin.create(topics.fixed());
+            topicAdmin.create(topics.ofGeneration());
+        }
+        Map<String, Object> producer = kafka.producer("tracker");
+        producer.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, shared.prefix() + "tracker");
+        tracker = STARTED.add(new KafkaProducer<>(producer));
+        tracker.initTransactions();
+        write("van/1 +%", van(13.4));
+        write("van/2", van(13.5));
+        write("bad", new byte[] {1, 2, 3});
+        // Kafka completes a commit in the background, but before it takes the next transaction.
+        write("unknown", null);
+
+        InMemoryWorld world = STARTED.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+        world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
+                EntityId.of("depot/1"),
+                GeometryCodec.readWkt("POLYGON ((13.3 52.4, 13.45 52.4, 13.45 52.6, 13.3 52.6, 13.3 52.4))"),
+                new TreeSet<>(List.of(Category.of("depot")))))));
+        console = STARTED.add(
+                        Console.launch(ConsoleConfig.of(settings, kafka, Map.of()), world, changes -> {}, METRICS))
+                .url();
+        admin = as("admin");
+    }
+
+    @AfterAll
+    static void stop() {
+        STARTED.close();
+    }
+
+    @Test
+    void shouldAnswerWithWhatWasWrittenBeforeTheConsoleStarted() throws Exception {
+        JsonNode van = admin.expect(200, "GET", "state/van%2F1%20%2B%25", "");
+        JsonNode nearest = admin.expect(200, "GET", "state?near=13.51,52.5&limit=1", "");
+        JsonNode second = admin.expect(
+                200,
+                "GET",
+                "state?near=13.51,52.5&limit=1&after=" + nearest.path("next").asText(),
+                "");
+        JsonNode inDepot = admin.expect(200, "POST", "state", "{'stages':[{'references':['depot/1'],'moving':true}]}");
+
+        assertThat(van.at("/geometry/coordinates")).hasToString("[13.4,52.5]");
+        assertThat(van.at("/properties/geofences/0/since").asText()).isEqualTo("2026-05-04T10:15:00Z");
+        assertThat(van.at("/properties/payloads").findValues("payload"))
+                .map(JsonNode::toString)
+                .containsExactly("null", "\"AAE=\"", "\"1 2\"", "{\"speed\":57}");
+        assertThat(nearest.at("/features/0/properties/distance").asInt()).isEqualTo(679);
+        assertThat(second.findValuesAsText("id")).containsExactly("van/1 +%");
+        assertThat(inDepot.findValuesAsText("id")).containsExactly("van/1 +%");
+        assertThat(METRICS.counter("hereabouts.console.state.bad.records").count())
+                .isOne();
+    }
+
+    @Test
+    void shouldFollowCommittedRecordsOnly() throws Exception {
+        tracker.beginTransaction();
+        tracker.send(new ProducerRecord<>(topics.state(), 0, "bus/aborted".getBytes(UTF_8), van(1)))
+                .get();
+        tracker.abortTransaction();
+        write("bus/1", van(1));
+
+        await().untilAsserted(() -> admin.expect(200, "GET", "state/bus%2F1", ""));
+        admin.expect(404, "GET", "state/bus%2Faborted", "");
+
+        write("bus/1", null);
+
+        await().untilAsserted(() -> admin.expect(404, "GET", "state/bus%2F1", ""));
+    }
+
+    @Test
+    void shouldPublishRequestsToForgetAndSayThatNoTrackerReadsThem() throws Exception {
+        admin.expect(204, "DELETE", "state/bus%2F9", "");
+        assertThat(command("--forget", "--prefix", "van/")).isEqualTo("forgot 2 entities\n");
+
+        List<String> forgotten = new ArrayList<>();
+        TopicReader.readAll(kafka, topics.publications(), record -> {
+            assertThat(new String(record.value(), UTF_8)).contains(TrackerTopics.FORGET);
+            forgotten.add(new String(record.key(), UTF_8));
+        });
+        assertThat(forgotten).containsExactlyInAnyOrder("bus/9", "van/1 +%", "van/2");
+        // The lag also counts the probe that each of the two partitions begins with.
+        await().untilAsserted(
+                        () -> assertThat(admin.expect(200, "GET", "state", "").path("behind"))
+                                .hasToString("{\"tracker\":\"stopped\",\"records\":5}"));
+        assertThat(admin.expect(404, "GET", "state/bus%2F9", "").toString()).contains("no tracker is running");
+        assertThatThrownBy(() -> command("--forget", "--prefix", "")).hasMessageContaining("--all");
+    }
+
+    @Test
+    void shouldPrintTheSameOnTheCommandLine() throws Exception {
+        assertThat(command("--near", "13.51,52.5", "--limit", "1"))
+                .containsPattern("679 m +van/2 +13.5,52.5 +2026-05-04T10:15:00Z +depot/1 +vans +\\{\"speed\":57}")
+                .contains("1 entity; ");
+        assertThat(command("van/1 +%")).contains("13.4,52.5 ± 5.0 m at 2026", "depot/1 of depots since 2026");
+        assertThat(new ObjectMapper()
+                        .readTree(command("--within", "ENTITY (depot/1)", "--filter", "payload.speed > 50", "--json"))
+                        .findValuesAsText("id"))
+                .containsExactly("van/1 +%");
+        assertThatThrownBy(() -> command("--near", "13.4")).hasMessageStartingWith("near: ");
+    }
+
+    @Test
+    void shouldRefuseUnknownAndRepeatedParameters() throws Exception {
+        for (String path : List.of("state?offset=5", "state/van%2F2?offset=5", "state?limit=1&limit=2")) {
+            assertThat(admin.expect(400, "GET", path, "").path("error").asText())
+                    .matches("(offset|limit): .*");
+        }
+        for (String body : List.of("", "{}", "{'entities':[null]}", "{'entities':[{}]}")) {
+            admin.expect(400, "POST", "state/forget", body);
+            admin.expect(400, "POST", "state", body);
+        }
+    }
+
+    @Test
+    void shouldDemandThePermissions() throws Exception {
+        ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
+        ApiClient state = as("state");
+        ApiClient world = as("world");
+        for (String path : List.of("state", "state/van%2F2")) {
+            anonymous.expect(401, "GET", path, "");
+            world.expect(403, "GET", path, "");
+            state.expect(200, "GET", path, "");
+        }
+        world.expect(403, "POST", "state", "[");
+        state.expect(403, "POST", "state", "[");
+        state.expect(403, "GET", "state?within=ENTITY(unknown)", "");
+        state.expect(403, "GET", "state?filter=has(properties.tier)", "");
+        state.expect(403, "DELETE", "state/van%2F2", "");
+        state.expect(403, "POST", "state/forget", "[");
+    }
+
+    private static byte[] van(double lon) {
+        return Framing.encode(new EntityState(
+                TIME,
+                new StateFix(lon, 52.5, 5f, TIME),
+                List.of(
+                        new StatePayload("photo", TIME, null),
+                        new StatePayload("binary", TIME, ByteBuffer.wrap(new byte[] {0, 1})),
+                        new StatePayload("text", TIME, UTF_8.encode("1 2")),
+                        new StatePayload("json", TIME, UTF_8.encode("{\"speed\": 57}"))),
+                List.of(new StateGeofence("depots", "depot/1", TIME)),
+                List.of("vans")));
+    }
+
+    private static void write(String entity, byte @Nullable [] value) throws Exception {
+        tracker.beginTransaction();
+        tracker.send(new ProducerRecord<>(topics.state(), 0, entity.getBytes(UTF_8), value))
+                .get();
+        tracker.commitTransaction();
+    }
+
+    /** Runs {@code hereabouts state}, and returns its standard output. */
+    private static String command(String... arguments) throws Exception {
+        StateCommand command = new StateCommand();
+        StringWriter out = new StringWriter();
+        new CommandLine(command)
+                .setOut(new PrintWriter(out, true))
+                .parseArgs(Stream.concat(
+                                Stream.of("--console", console.toString(), "-u", "admin", "-P", "secret"),
+                                Stream.of(arguments))
+                        .toArray(String[]::new));
+        assertThat(command.call()).isZero();
+        return out.toString();
+    }
+
+    private static ApiClient as(String user) throws IOException {
+        return new ApiClient(console, "Authorization", HttpAuthenticator.basic(user, "secret"));
+    }
+}
