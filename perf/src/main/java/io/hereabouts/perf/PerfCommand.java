@@ -6,6 +6,7 @@ import io.hereabouts.perf.geofences.GeofencesBenchmark;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.papers.PapersCommand;
 import io.hereabouts.perf.route.RouteCommand;
+import io.hereabouts.perf.state.StateBenchmark;
 import io.hereabouts.perf.world.WorldModelCommand;
 import java.io.PrintWriter;
 import java.util.List;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Command;
             E2eCommand.class,
             WorldModelCommand.class,
             GeofencesBenchmark.class,
+            StateBenchmark.class,
             ChaosCommand.class,
             PapersCommand.class,
             SmokeCommand.class,
