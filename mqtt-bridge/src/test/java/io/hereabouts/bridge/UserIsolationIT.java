@@ -44,6 +44,9 @@ class UserIsolationIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
     private static final String OWN_CHAT = "- {topics: 'chat/${username}'}";
+    private static final String GOLD =
+            """
+            {"stages": [{"categories": ["parking"], "filter": "properties.tier == 'gold'"}]}""";
     private static final String MORE_ROLES =
             """
               reader: {subscribe: [{topics: '#', geofences: true}]}
@@ -168,6 +171,29 @@ class UserIsolationIT {
         assertThat(subscribe(relay, "$hereabouts/access", "neighborhood", SecuredStack.ZONE)
                         .code())
                 .isEqualTo(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reader, 0x87", "watcher, 0x87", "reader surveyor, 0", "customer, 0"})
+    void shouldGrantAStageFilterOnlyWithReadWorldOrForANamedNeighborhood(String roles, int code) {
+        reload(file.replace("  zone-17: ", "  gold: " + GOLD + "\n  zone-17: ")
+                + "  customer: {subscribe: [{topics: parking/#, within: {neighborhoods: [gold]}}]}\n");
+        MqttTestClient client = withRoles("filterer", roles.split(" ")).connect();
+
+        assertThat(subscribe(client, "parking/x", "neighborhood", GOLD).code()).isEqualTo(code);
+    }
+
+    @Test
+    void shouldEndASessionWithAStageFilterWhenReadWorldIsRevoked() {
+        MqttTestClient filtering = withRoles("filtering", "reader", "surveyor").connect();
+        MqttTestClient other = withRoles("not-filtering", "reader", "surveyor").connect();
+        filtering.subscribe("t", QOS_1, "neighborhood", GOLD);
+        other.subscribe("t", QOS_1, "neighborhood", SecuredStack.ZONE);
+
+        reload(file.replace("[read-world]", "[write-world]"));
+
+        assertThat(filtering.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
+        assertThat(subscribe(other, "t", "neighborhood", GOLD).reason()).contains("filter needs read-world");
     }
 
     @Test

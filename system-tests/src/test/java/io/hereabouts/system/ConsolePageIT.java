@@ -143,6 +143,23 @@ class ConsolePageIT {
 
     @Test
     @Tag("slow")
+    void shouldBuildAStageWithAFilterAndWithoutReferences() {
+        logIn("admin", "Build");
+        browser.sees(0.02, -0.005, ROAD);
+        browser.press("#form", "Add stage");
+        browser.press("#stage-0", "sensor");
+        browser.sees("#stage-0", "2 entities");
+
+        browser.type("#stage-0 input.code", "id.endsWith('far')");
+
+        browser.sees("#stage-0", "1 entity");
+        browser.sees(0.015, 0.005, STAGE_0);
+        // An incomplete expression is refused while it is being typed.
+        assertThat(browser.errors()).allMatch(error -> error.contains("api/"));
+    }
+
+    @Test
+    @Tag("slow")
     void shouldDrawAGeofenceAndShowAVehicleEnterIt() {
         logIn("admin", "Build");
         browser.press("#geofence", "Circle");
@@ -212,7 +229,8 @@ class ConsolePageIT {
     @Test
     void shouldNotLetTheJsonOfALinkSetPropertiesOfElements() {
         logIn("admin", "Build");
-        browser.type("#json", "{\"stages\": [{\"categories\": [{\"innerHTML\": \"" + MARKUP + "\"}]}]}");
+        browser.type(
+                "#json", "{\"stages\": [{\"categories\": [{\"innerHTML\": \"" + MARKUP + "\"}], \"moving\": true}]}");
         browser.sees("#stage-0 .chip", "[object Object]");
     }
 

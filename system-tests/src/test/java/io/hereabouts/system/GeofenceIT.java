@@ -19,6 +19,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.world.ChangeSet;
@@ -38,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -345,6 +347,28 @@ class GeofenceIT {
         publish("last", "location", FRANKFURT);
         await().until(() -> subscriber.payloads().contains("last"));
         assertThat(subscriber.payloads()).doesNotContain("no more");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\"moving\": true, \"references\": [{\"wkt\": \"" + PARIS + "\"}],"})
+    void shouldFollowThePropertiesThatAStageFiltersBy(String members) throws Exception {
+        put("e", "taxi", "GEOMETRYCOLLECTION EMPTY");
+        MqttTestClient subscriber = subscriber(
+                "s",
+                "neighborhood",
+                """
+                {"stages": [{%s "categories": ["taxi"], "filter": "properties.tier == 'gold'"}]}"""
+                        .formatted(members));
+        publish("not yet", "location", PARIS);
+        assertReceived(subscriber);
+
+        PhysicalEntity taxi = stack.world.entity(EntityId.of("e")).orElseThrow();
+        stack.world.apply(ChangeSet.upsert(List.of(taxi.with(new EntityProperties(Map.of("tier", "gold"))))));
+
+        await().until(() -> {
+            publish("gold", "location", PARIS);
+            return subscriber.payloads().contains("gold");
+        });
     }
 
     /** What is within 30 m of the tracks in Europe. */

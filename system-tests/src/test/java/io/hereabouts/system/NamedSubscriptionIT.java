@@ -369,6 +369,12 @@ class NamedSubscriptionIT {
 
         define("granted", IN_ZONES);
         awaitServed(secured, "reader", each -> !each.isSuspended());
+
+        define("granted", "{neighborhood: {stages: [{categories: [site], filter: has(properties.tier)}]}}");
+        awaitServed(secured, "reader", Constraint::isSuspended);
+
+        define("granted", IN_ZONES);
+        awaitServed(secured, "reader", each -> !each.isSuspended());
         publish("public/1", "again", FRANKFURT);
         awaitReceived(client, IN + "granted/public/1=again");
     }

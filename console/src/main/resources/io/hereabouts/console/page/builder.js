@@ -27,6 +27,8 @@ const save = () => update({ json: JSON.stringify(draft) });
 /** A handler that makes the edit, and the form anew. */
 const change = (edit) => (value) => {
     edit(value);
+    // A stage that has lost its last reference has nothing to compare with.
+    for (const stage of stages().filter((each) => !isSpatial(each))) stage.where = stage.match = undefined;
     use(null);
     save();
     render();
@@ -36,7 +38,8 @@ const stages = () => draft.neighborhood?.stages ?? [];
 const selected = () => draft.neighborhood.select ?? [...stages().keys()];
 const orAbsent = (list) => (list.length ? list : undefined);
 const including = (list = [], item, included) => [...list.filter((each) => each !== item), ...(included ? [item] : [])];
-const isComplete = (stage) => (stage?.references || stage?.from) && (stage.categories || stage.moving);
+const isSpatial = (stage) => Boolean(stage.references || stage.from);
+const isComplete = (stage) => (stage.moving ? isSpatial(stage) : stage.categories);
 
 const problem = (path) => h('p.error', { dataset: { path } });
 const chip = (text, remove) => h('span.chip', text, closer(`Remove ${text}`, change(remove)));
@@ -149,7 +152,15 @@ function conditionControls(stage) {
     );
 }
 
+function nextStep(stage) {
+    if (isSpatial(stage)) return !isComplete(stage) && 'Next, add a category.';
+    return stage.moving
+        ? 'Pick or draw a reference.'
+        : 'Pick or draw a reference. Without one, the stage selects from its categories everywhere.';
+}
+
 function stageCard(stage, index) {
+    const hint = nextStep(stage);
     const path = `$.stages[${index}]`;
     return h(
         'section.card.stack.stage',
@@ -165,12 +176,13 @@ function stageCard(stage, index) {
         ),
         categoryControls(stage),
         problem(`${path}.categories`),
-        conditionControls(stage),
+        input('Filter, in CEL', stage, 'filter', { placeholder: "properties.tier == 'gold'" }),
+        problem(`${path}.filter`),
+        isSpatial(stage) && conditionControls(stage),
         problem(`${path}.where`),
         referenceControls(stage, index),
         problem(path),
-        !isComplete(stage) &&
-            h('p.hint', stage.references || stage.from ? 'Next, add a category.' : 'Pick or draw a reference.'),
+        hint && h('p.hint', hint),
         h(
             'div.chips',
             stages().length > 1 &&
@@ -330,7 +342,7 @@ const evaluate = latest(
         const isOpen = (stage) =>
             stage &&
             !isComplete(stage) &&
-            Object.keys(stage).every((key) => /^(references|from|categories|where|match|moving)$/.test(key));
+            Object.keys(stage).every((key) => /^(references|from|categories|filter|where|match|moving)$/.test(key));
         const open = Array.isArray(stages()) ? stages().findIndex(isOpen) : -1;
         const descriptor = open < 0 ? draft.neighborhood : open > 0 && { stages: stages().slice(0, open) };
         const properties = open < 0 ? userProperties() : { geofence: userProperties().geofence };

@@ -16,8 +16,9 @@ import java.util.stream.IntStream;
  */
 final class Canonical {
 
-    /** Cannot be part of a string, in which quotes are escaped. */
+    // Neither text can be part of a string, in which quotes are escaped.
     static final String MOVING = "\"moving\":true";
+    static final String FILTER = "\"filter\":";
 
     private static final int MAX_DIGITS = 40;
 
@@ -39,6 +40,7 @@ final class Canonical {
                         .toList(),
                 s.from().stream().distinct().sorted().toList(),
                 withoutCovered(s.categories()),
+                s.filter() == null ? null : s.filter().strip(),
                 s.isSpatial() ? s.where().accept(NORMAL) : Condition.INTERSECTS,
                 s.isSpatial() ? s.match() : Quantifier.ANY,
                 s.moving());
@@ -156,6 +158,9 @@ final class Canonical {
             members.add(s.categories().stream()
                     .map(c -> quoted(c.path()))
                     .collect(Collectors.joining(",", "\"categories\":[", "]")));
+        }
+        if (s.filter() != null) {
+            members.add(FILTER + quoted(s.filter()));
         }
         if (s.isSpatial()) {
             members.add("\"where\":" + s.where().accept(TEXT));

@@ -49,4 +49,9 @@ public record NeighborhoodDescriptor(List<Stage> stages, List<Integer> select) {
     public static boolean isMoving(String text) {
         return text.startsWith("{") && text.contains(Canonical.MOVING);
     }
+
+    /** Whether this is the {@link #canonicalText} of a descriptor in which some stage has a filter. */
+    public static boolean hasFilter(String text) {
+        return text.startsWith("{") && text.contains(Canonical.FILTER);
+    }
 }

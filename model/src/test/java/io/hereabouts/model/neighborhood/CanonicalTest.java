@@ -48,6 +48,22 @@ class CanonicalTest {
                         + "],\"select\":[1]}");
     }
 
+    @Test
+    void shouldWriteAFilterWithoutSurroundingWhitespaceAndRecognizeIt() {
+        Stage stage =
+                new Stage(List.of(), List.of(), categories("site"), " id == \"a\"\n", WITHIN, Quantifier.ALL, false);
+        Stage lookalike = new Stage(List.of(), List.of(), categories("\"filter\":"), WITHIN, Quantifier.ANY);
+        String text =
+                NeighborhoodDescriptor.canonical(List.of(stage), List.of()).canonicalText();
+
+        assertThat(text)
+                .isEqualTo("{\"stages\":[{\"categories\":[\"site\"],\"filter\":\"id == \\\"a\\\"\"}],\"select\":[0]}");
+        assertThat(text).matches(NeighborhoodDescriptor::hasFilter);
+        assertThat(NeighborhoodDescriptor.hasFilter(NeighborhoodDescriptor.canonical(List.of(lookalike), List.of())
+                        .canonicalText()))
+                .isFalse();
+    }
+
     /** Changing this value changes the identity of every neighborhood that anybody has subscribed to. */
     @Test
     void shouldKeepItsIdentityFromReleaseToRelease() {

@@ -247,7 +247,7 @@ public final class Connections {
             @Nullable ClientWill will,
             boolean sessionPresent,
             ReceivedPublishes received) {
-        client.acl().ifPresent(acl -> named.admitted(client.id(), acl));
+        client.admitted().ifPresent(admitted -> named.admitted(client.id(), admitted.admission(), admitted.acl()));
         var location = new ConnectionLocation(
                 client, reported, config.edgeSettings().locationMaxAge(), subscriptions, loop, clock);
         if (will != null) {

@@ -194,6 +194,9 @@ final class SubscribeRules {
         if (!access.mayJoinGroup(admission, wanted)) {
             return notAuthorized(wanted, ": the share name is reserved");
         }
+        if (!access.mayUseStageFilters(admission, wanted.constraint())) {
+            return notAuthorized(wanted, ": a stage's filter needs read-world, or a grant that names the neighborhood");
+        }
         if (client.isFieldEdge()
                 && wanted.neighborhood().hasMembers()
                 && !access.mayInspect(admission, wanted.neighborhood())) {

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.security.Acl;
+import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -36,14 +37,16 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
 
     private static final Logger LOG = LoggerFactory.getLogger(NamedSubscriptions.class);
 
+    private record Admitted(Admission admission, Acl acl) {}
+
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
     private final Devices devices;
     private final Security security;
     private final SubscriptionTable table;
 
-    /** The ACLs of the sessions whose clients have connected since the edge started. A session's ACL never changes. */
-    private final Map<String, Acl> acls = new HashMap<>();
+    /** The sessions whose clients have connected since the edge started. A session's ACL never changes. */
+    private final Map<String, Admitted> admitted = new HashMap<>();
 
     /** The subscriptions to compare with the devices file at the next tick. */
     private final Set<Subscription.Key> due = new HashSet<>();
@@ -80,9 +83,9 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
     }
 
     /** Records the ACL of a client that has connected, so that changed definitions can be authorized for it. */
-    public void admitted(String client, Acl acl) {
+    public void admitted(String client, Admission admission, Acl acl) {
         loop.assertInLoop();
-        if (acls.put(client, acl) == null) {
+        if (admitted.put(client, new Admitted(admission, acl)) == null) {
             table.ofClient(client).forEach(this::check);
         }
     }
@@ -94,7 +97,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
 
     @Override
     public void removed(String client) {
-        acls.remove(client);
+        admitted.remove(client);
     }
 
     /** Checks a new subscription, because the devices file may have changed while its SUBSCRIBE was pending. */
@@ -122,8 +125,8 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
             return;
         }
         Constraint wanted = filter.named().constraint();
-        Optional<Acl> acl = Optional.ofNullable(acls.get(key.client()));
-        boolean awaitsAcl = acl.isEmpty() && security.access().isPresent();
+        Admitted client = admitted.get(key.client());
+        boolean awaitsAcl = client == null && security.access().isPresent();
         if (awaitsAcl || wanted.demandsSame(served.constraint())) {
             return;
         }
@@ -131,12 +134,21 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
             suspend(served, "detect was added or removed, and with it the topic level for the event", service);
         } else if (served.isShared() && (wanted.detection() != null || wanted.geofence() instanceof Geofence.Around)) {
             suspend(served, "AROUND and detect cannot be shared", service);
-        } else if (!security.maySubscribe(
-                acl, filter.topicFilter(), filter.named().descriptor(), wanted)) {
+        } else if (client != null && !isAuthorized(client, filter)) {
             suspend(served, "not authorized", service);
         } else {
             replace(served, wanted, service);
         }
+    }
+
+    private boolean isAuthorized(Admitted client, NamedFilter filter) {
+        Constraint wanted = filter.named().constraint();
+        return security.maySubscribe(
+                        Optional.of(client.acl()),
+                        filter.topicFilter(),
+                        filter.named().descriptor(),
+                        wanted)
+                && security.access().orElseThrow().mayUseStageFilters(client.admission(), wanted);
     }
 
     private void replace(Subscription served, Constraint wanted, SubscriptionService service) {

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.security;
 
 import io.hereabouts.bridge.config.SecuritySettings;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -160,6 +161,16 @@ public final class AccessControl implements AutoCloseable {
      */
     public boolean mayInspect(Admission admission, NeighborhoodId neighborhood) {
         return file.content().mayInspect(admission, neighborhood);
+    }
+
+    /**
+     * False if a stage of the constraint's neighborhood has a filter, and the client may not
+     * {@linkplain #mayInspect inspect} that neighborhood. Which messages arrive under an invented filter reveals the
+     * properties of entities. This is not part of the {@link Acl}, so that granting {@code read-world} ends no session.
+     */
+    public boolean mayUseStageFilters(Admission admission, Constraint constraint) {
+        return !NeighborhoodDescriptor.hasFilter(constraint.descriptor())
+                || mayInspect(admission, constraint.described());
     }
 
     List<Role> roles(Admission admission) {

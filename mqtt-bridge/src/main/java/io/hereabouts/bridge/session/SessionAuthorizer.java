@@ -11,6 +11,7 @@ import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import java.util.HashMap;
@@ -21,10 +22,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the sessions that the security file no longer allows: offline sessions whose user has another ACL, and members
- * of groups that are now reserved for others. Sessions are checked when the file changes and when they are restored.
- * Also sets the {@linkplain ClientAttributes.Grants grants} of each session, so it has to be the first session
- * listener. Confined to the edge loop.
+ * Ends the sessions that the security file no longer allows: offline sessions whose user has another ACL, members of
+ * groups that are now reserved for others, and sessions whose stage filters are no longer granted. Sessions are checked
+ * when the file changes and when they are restored.
+ *
+ * <p>Also sets the {@linkplain ClientAttributes.Grants grants} of each session, so it has to be the first
+ * session listener. Confined to the edge loop.
  */
 public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
 
@@ -79,10 +82,11 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         checkLater(client);
     }
 
-    /** A group may have been reserved while the SUBSCRIBE was pending. */
+    /** The security file may have changed while the SUBSCRIBE was pending. */
     @Override
     public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
-        if (subscription.isShared()) {
+        if (subscription.isShared()
+                || NeighborhoodDescriptor.hasFilter(subscription.constraint().descriptor())) {
             checkLater(subscription.client());
         }
     }
@@ -145,6 +149,13 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
             reason = "the client's ACL has changed";
         } else if (!subscriptions.ofClient(client).stream().allMatch(each -> access.mayJoinGroup(admission, each))) {
             reason = "a share name of the client's subscriptions is now reserved for others";
+        } else if (!subscriptions.ofClient(client).stream()
+                .allMatch(each -> access.mayUseStageFilters(admission, each.constraint()))) {
+            if (!table.isConnected(client) && isInGracePeriod(client)) {
+                checkLater(client);
+                return;
+            }
+            reason = "a stage's filter needs read-world, which the client no longer has";
         } else {
             outdatedSince.remove(client);
             return;

@@ -47,7 +47,7 @@ public final class NeighborhoodSearch {
         List<Geometry> movingReferences = List.of();
         for (Stage stage : descriptor.stages()) {
             int index = found.size();
-            WorldView.Sink hold = (id, geometry) -> held.add(index, id, geometry);
+            WorldView.Sink hold = (id, geometry, properties) -> held.add(index, id, geometry);
             world.named(stage, hold);
             Set<EntityId> references = new HashSet<>();
             for (EntityId id : stage.named()) {
@@ -64,7 +64,7 @@ public final class NeighborhoodSearch {
             if (stage.moving()) {
                 references.stream().sorted().map(held::of).forEach(geometries::add);
                 movingReferences = geometries;
-                found.add(StageSearch.allBut(references, stage, world));
+                found.add(new StageSearch(stage, List.of(), references, deadline).allBut(references, world));
                 reaches.add(new Footprint.Reach(stage.categories(), true, List.of()));
             } else {
                 references.forEach(id -> geometries.add(held.of(id)));

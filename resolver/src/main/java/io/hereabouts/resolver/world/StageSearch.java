@@ -1,14 +1,17 @@
 package io.hereabouts.resolver.world;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.geometry.NearBoxes;
 import io.hereabouts.model.geometry.PreparedStage;
 import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Stage;
+import io.hereabouts.schemas.expression.EntityFilter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 
@@ -21,6 +24,7 @@ final class StageSearch {
     private static final int BOXES_AT_A_TIME = 10_000;
 
     private final Stage stage;
+    private final @Nullable EntityFilter filter;
     private final PreparedStage prepared;
     private final Set<EntityId> excluded;
     private final Deadline deadline;
@@ -28,7 +32,8 @@ final class StageSearch {
     /** @param excluded the entities among the references */
     StageSearch(Stage stage, List<Geometry> references, Set<EntityId> excluded, Deadline deadline) {
         this.stage = stage;
-        // every candidate is related to none of no references
+        this.filter = stage.filter() == null ? null : EntityFilter.compile(stage.filter());
+        // Without references, NONE holds for every candidate.
         this.prepared =
                 new PreparedStage(stage.where(), stage.isSpatial() ? stage.match() : Quantifier.NONE, references);
         this.excluded = excluded;
@@ -38,14 +43,14 @@ final class StageSearch {
     /** The ids of the stage's entities, sorted and without duplicates. Each goes to the sink as well, at least once. */
     <X extends Exception> List<EntityId> find(WorldView<X> world, WorldView.Sink each) throws X, UnresolvableException {
         List<EntityId> found = new ArrayList<>();
-        WorldView.Sink decide = (id, geometry) -> {
-            if (!excluded.contains(id) && isIn(geometry)) {
+        WorldView.Sink decide = (id, geometry, properties) -> {
+            if (!excluded.contains(id) && passesFilter(id, properties) && isIn(geometry)) {
                 found.add(id);
-                each.accept(id, geometry);
+                each.accept(id, geometry, properties);
             }
         };
         if (prepared.reachesEverywhere()) {
-            world.all(stage.categories(), decide);
+            world.all(stage, decide);
         } else {
             propose(world, decide);
         }
@@ -55,23 +60,23 @@ final class StageSearch {
     /** The same ids, without a look at the geometries of entities that are far from every reference. */
     <X extends Exception> List<EntityId> findIds(WorldView<X> world) throws X, UnresolvableException {
         if (!prepared.holdsIfFar()) {
-            return find(world, (id, geometry) -> {});
+            return find(world, (id, geometry, properties) -> {});
         }
         Set<EntityId> ruledOut = new HashSet<>(excluded);
-        propose(world, (id, geometry) -> {
+        propose(world, (id, geometry, properties) -> {
             if (!isIn(geometry)) {
                 ruledOut.add(id);
             }
         });
-        return allBut(ruledOut, stage, world);
+        return allBut(ruledOut, world);
     }
 
-    /** The ids of the other entities of the stage's categories, sorted and without duplicates. */
-    static <X extends Exception> List<EntityId> allBut(Set<EntityId> ruledOut, Stage stage, WorldView<X> world)
+    /** The ids of the other entities of the stage's categories that pass its filter, sorted and without duplicates. */
+    <X extends Exception> List<EntityId> allBut(Set<EntityId> ruledOut, WorldView<X> world)
             throws X, UnresolvableException {
         List<EntityId> found = new ArrayList<>();
-        world.ids(stage.categories(), id -> {
-            if (!ruledOut.contains(id)) {
+        world.ids(stage, (id, properties) -> {
+            if (!ruledOut.contains(id) && passesFilter(id, properties)) {
                 found.add(id);
             }
         });
@@ -88,10 +93,11 @@ final class StageSearch {
             if (from > 0) {
                 deadline.check();
             }
-            world.near(stage, merged.subList(from, Math.min(merged.size(), from + BOXES_AT_A_TIME)), (id, geometry) -> {
+            List<Envelope> batch = merged.subList(from, Math.min(merged.size(), from + BOXES_AT_A_TIME));
+            world.near(stage, batch, (id, geometry, properties) -> {
                 deadline.spend(1);
                 if (merged.size() == 1 || seen.add(id)) {
-                    each.accept(id, geometry);
+                    each.accept(id, geometry, properties);
                 }
             });
         }
@@ -104,6 +110,14 @@ final class StageSearch {
                 stage.categories(),
                 everywhere,
                 everywhere ? List.of() : NearBoxes.atMost(Footprint.MAX_BOXES, prepared.boxes()));
+    }
+
+    private boolean passesFilter(EntityId id, EntityProperties properties) throws UnresolvableException {
+        if (filter == null) {
+            return true;
+        }
+        deadline.check();
+        return filter.test(id.value(), properties.values());
     }
 
     private boolean isIn(Geometry candidate) throws UnresolvableException {

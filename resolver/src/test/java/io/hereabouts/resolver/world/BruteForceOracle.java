@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.io.ParseException;
 import org.locationtech.jts.io.WKTReader;
@@ -24,6 +25,13 @@ import org.locationtech.jts.io.WKTReader;
  * index, no shortcut, and none of the resolver's classes. For one thread.
  */
 final class BruteForceOracle {
+
+    /** The filters that the oracle knows, with what they mean. A filter that reads a missing property is false. */
+    static final Map<String, Predicate<PhysicalEntity>> FILTERS = Map.of(
+            "properties.tier == 'gold'", entity -> tier(entity).equals("gold"),
+            "properties.tier != 'gold'", entity -> Set.of("silver", "bronze").contains(tier(entity)),
+            "!has(properties.tier) || id.startsWith('e1')",
+                    entity -> tier(entity).isEmpty() || entity.id().value().startsWith("e1"));
 
     private final Map<EntityId, PhysicalEntity> world = new TreeMap<>();
     private final OraclePairs pairs;
@@ -68,11 +76,18 @@ final class BruteForceOracle {
         for (PhysicalEntity candidate : world.values()) {
             if (!named.contains(candidate.id())
                     && stage.categories().stream().anyMatch(candidate::isA)
+                    && (stage.filter() == null
+                            || Objects.requireNonNull(FILTERS.get(stage.filter()))
+                                    .test(candidate))
                     && (!stage.isSpatial() || quantified(stage, candidate.geometry(), references))) {
                 found.add(candidate.id());
             }
         }
         return found;
+    }
+
+    private static String tier(PhysicalEntity entity) {
+        return entity.properties().values().getOrDefault("tier", "");
     }
 
     private boolean quantified(Stage stage, Geometry candidate, List<Geometry> references) {

@@ -2,6 +2,7 @@ package io.hereabouts.resolver.world;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -11,6 +12,7 @@ import io.hereabouts.model.neighborhood.Relation;
 import io.hereabouts.model.neighborhood.Stage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,9 @@ final class RandomWorlds {
             List.of("road", "road/major", "road/minor", "zone", "zone", "road", "roadside", "nothing");
     private static final List<String> PATTERNS = List.of(
             "T*F**F***", "FF*FF****", "F***1****", "T********", "*T*******", "FF*FF*0**", "**T**F***", "212101212");
+    private static final List<String> TIERS = List.of("gold", "silver", "bronze");
+    private static final List<String> FILTERS =
+            BruteForceOracle.FILTERS.keySet().stream().sorted().toList();
     private static final double[] DISTANCES = {1.3, 41.7, 137.3, 512.9};
     private static final int MAX_STAGES = 4;
 
@@ -45,7 +50,15 @@ final class RandomWorlds {
         for (int i = random.nextInt(5) == 0 ? 2 : 1; i > 0; i--) {
             categories.add(Category.of(oneOf(CATEGORIES)));
         }
-        return new PhysicalEntity(EntityId.of("e" + number), geometries.next(), categories);
+        return new PhysicalEntity(EntityId.of("e" + number), geometries.next(), categories, properties());
+    }
+
+    /** Some are so large that PostGIS sends them in a second statement. */
+    EntityProperties properties() {
+        return random.nextInt(4) == 0
+                ? EntityProperties.NONE
+                : new EntityProperties(
+                        Map.of("tier", oneOf(TIERS), "note", "x".repeat(random.nextInt(8) == 0 ? 3_000 : 1)));
     }
 
     /** A descriptor for a world that has entities 0 to {@code entities - 1}. */
@@ -85,9 +98,10 @@ final class RandomWorlds {
             categories.add(Category.of(oneOf(WANTED)));
         }
         Quantifier match = random.nextInt(2) == 0 ? Quantifier.ANY : oneOf(List.of(Quantifier.values()));
+        String filter = random.nextInt(4) == 0 ? oneOf(FILTERS) : null;
         return random.nextInt(10) == 0
-                ? new Stage(List.of(), List.of(), categories, Condition.INTERSECTS, Quantifier.ANY)
-                : new Stage(references, from, categories, condition(3), match);
+                ? new Stage(List.of(), List.of(), categories, filter, Condition.INTERSECTS, Quantifier.ANY, false)
+                : new Stage(references, from, categories, filter, condition(3), match, false);
     }
 
     private Condition condition(int depth) {

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.world.UnresolvableException.Reason;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -261,6 +263,68 @@ public abstract class ResolutionContract extends WorldFixture {
                 {"stages": [{"categories": ["nothing"]}]}"""));
         assertThat(nothing.selected()).isEmpty();
         assertThat(nothing.worldVersion()).isEqualTo(world.version());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    `"references": ["zone"],`;                         properties.tier == 'gold';         border
+                    `"references": ["zone"], "match": "none",`;        properties.tier == 'gold';         outside
+                    `"references": ["zone"], "moving": true,`;         properties.tier == 'gold';         border outside
+                    ``;                                                properties.tier != 'gold';         through
+                    ``;                                                !has(properties.tier);             edge inside
+                    ``;                                                int(properties.tier) > 2;          through
+                    ``;                                                id.endsWith('side');               inside outside
+                    """)
+    void shouldKeepTheCandidatesForWhichTheFilterIsTrue(String members, String filter, String expected)
+            throws Exception {
+        smallTown();
+        setTier("border", "gold");
+        setTier("outside", "gold");
+        setTier("through", "3");
+
+        assertThat(resolve("""
+                {"stages": [{%s "categories": ["road", "kiosk"], "filter": "%s"}]}"""
+                        .formatted(members, filter)))
+                .containsExactly(words(expected));
+    }
+
+    @Test
+    void shouldFollowThePropertiesThatAnEarlierStageFiltersBy() throws Exception {
+        smallTown();
+        NeighborhoodDescriptor descriptor = PARSER.parse(
+                """
+                {"stages": [{"categories": ["zone"], "filter": "properties.tier == 'gold'"},
+                            {"from": [0], "categories": ["kiosk"]}], "select": [1]}""");
+        Resolution before = world.resolve(descriptor);
+        assertThat(before.selected()).isEmpty();
+
+        setTier("zone", "gold");
+
+        assertThat(world.awaitChanges(before.worldVersion(), Duration.ofSeconds(20)))
+                .anyMatch(before.footprint()::isTouchedBy);
+        assertThat(world.resolve(descriptor).selected()).containsExactly(EntityId.of("border"));
+    }
+
+    @Test
+    void shouldEndACostlyFilterAtTheDeadline() throws Exception {
+        world.close();
+        world = newWorld(new ResolutionLimits(MAX_ENTITIES, Duration.ofMillis(300)));
+        ChangeSet.Builder sites = ChangeSet.builder();
+        EntityProperties large = new EntityProperties(Map.of("note", "ab".repeat(8_000)));
+        for (int i = 0; i < 200; i++) {
+            sites.upsert(entity("site/" + i, "site", "POINT (1 2)").with(large));
+        }
+        world.apply(sites.build());
+
+        assertThatThrownBy(
+                        () -> resolve(
+                                """
+                {"stages": [{"categories": ["site"], "filter": "properties.note.matches('[ab]{200}[cd]')"}]}"""))
+                .hasMessageContaining("took longer than the limit");
     }
 
     @Test

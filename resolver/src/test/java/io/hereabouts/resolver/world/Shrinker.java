@@ -159,10 +159,26 @@ final class Shrinker {
         }
         for (int i = 0; stage.categories().size() > 1 && i < stage.categories().size(); i++) {
             smaller.add(new Stage(
-                    stage.references(), stage.from(), without(i, stage.categories()), stage.where(), stage.match()));
+                    stage.references(),
+                    stage.from(),
+                    without(i, stage.categories()),
+                    stage.filter(),
+                    stage.where(),
+                    stage.match(),
+                    false));
         }
         if (stage.match() != Quantifier.ANY) {
-            smaller.add(new Stage(stage.references(), stage.from(), stage.categories(), stage.where(), Quantifier.ANY));
+            smaller.add(new Stage(
+                    stage.references(),
+                    stage.from(),
+                    stage.categories(),
+                    stage.filter(),
+                    stage.where(),
+                    Quantifier.ANY,
+                    false));
+        }
+        if (stage.filter() != null) {
+            smaller.add(new Stage(stage.references(), stage.from(), stage.categories(), stage.where(), stage.match()));
         }
         return smaller;
     }
@@ -210,13 +226,15 @@ final class Shrinker {
     }
 
     private static Stage with(Stage stage, List<Reference> references, List<Integer> from, Condition where) {
-        return new Stage(references, from, stage.categories(), where, stage.match());
+        return new Stage(references, from, stage.categories(), stage.filter(), where, stage.match(), false);
     }
 
     private static List<PhysicalEntity> with(Category only, int index, List<PhysicalEntity> entities) {
         List<PhysicalEntity> changed = new ArrayList<>(entities);
         PhysicalEntity entity = entities.get(index);
-        changed.set(index, new PhysicalEntity(entity.id(), entity.geometry(), new TreeSet<>(List.of(only))));
+        changed.set(
+                index,
+                new PhysicalEntity(entity.id(), entity.geometry(), new TreeSet<>(List.of(only)), entity.properties()));
         return changed;
     }
 

@@ -20,6 +20,11 @@ record Trial(List<PhysicalEntity> entities, NeighborhoodDescriptor descriptor) {
             String categories = entity.categories().stream().map(Category::path).collect(Collectors.joining("\", \""));
             out.append(String.format(
                     "        put(\"%s\", \"%s\", \"%s\");%n", entity.id(), categories, entity.geometry()));
+            if (descriptor.stages().stream().anyMatch(stage -> stage.filter() != null)) {
+                out.append(String.format(
+                        "        setTier(\"%s\", \"%s\");%n",
+                        entity.id(), entity.properties().values().getOrDefault("tier", "")));
+            }
         }
         String json = descriptor.canonicalText().replace("\\", "\\\\").replace("\"", "\\\"");
         String ids = expected.stream().map(id -> "\"" + id + "\"").collect(Collectors.joining(", "));

@@ -64,9 +64,14 @@ public abstract class WorldChangesContract {
                 long since = world.version();
                 EntityId id = EntityId.of("e" + dice.nextInt(ENTITIES));
                 world.apply(
-                        dice.nextInt(3) == 0
-                                ? ChangeSet.delete(List.of(id))
-                                : ChangeSet.upsert(List.of(random.entity(dice.nextInt(ENTITIES)))));
+                        switch (dice.nextInt(4)) {
+                            case 0 -> ChangeSet.delete(List.of(id));
+                            case 1 ->
+                                ChangeSet.upsert(world.entity(id).stream()
+                                        .map(entity -> entity.with(random.properties()))
+                                        .toList());
+                            default -> ChangeSet.upsert(List.of(random.entity(dice.nextInt(ENTITIES))));
+                        });
                 List<WorldChange> changes = changes(world, since);
                 for (int i = 0; i < DESCRIPTORS; i++) {
                     Resolution old = before.get(i);

@@ -2,11 +2,13 @@ package io.hereabouts.resolver.world;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +41,12 @@ abstract class WorldFixture {
 
     void put(String id, String category, String wkt) throws Exception {
         world.apply(ChangeSet.upsert(List.of(entity(id, category, wkt))));
+    }
+
+    /** Replaces the properties of an entity by the one property {@code tier}. */
+    void setTier(String id, String tier) throws Exception {
+        PhysicalEntity entity = world.entity(EntityId.of(id)).orElseThrow();
+        world.apply(ChangeSet.upsert(List.of(entity.with(new EntityProperties(Map.of("tier", tier))))));
     }
 
     List<String> resolve(String json) throws Exception {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.Utf16;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -16,6 +17,7 @@ import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Relation;
 import io.hereabouts.model.neighborhood.Stage;
+import io.hereabouts.schemas.expression.EntityFilter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -107,7 +109,7 @@ public final class DescriptorParser {
     }
 
     private Stage stage(JsonNode node, String path, int index) throws InvalidDescriptorException {
-        expectObject(node, path, Set.of("references", "from", "categories", "where", "match", "moving"));
+        expectObject(node, path, Set.of("references", "from", "categories", "filter", "where", "match", "moving"));
         List<Reference> references = new ArrayList<>();
         if (node.has("references")) {
             JsonNode list = expectArray(node, "references", path, 1, limits.maxReferences());
@@ -142,7 +144,38 @@ public final class DescriptorParser {
             }
         }
         Condition where = node.has("where") ? condition(node.get("where"), path + ".where", 1) : Condition.INTERSECTS;
-        return new Stage(references, from, categories, where, quantifier(node, path), moving.booleanValue());
+        String filter = node.has("filter") ? filter(node.get("filter"), path + ".filter") : null;
+        if (filter != null && categories.isEmpty()) {
+            throw new InvalidDescriptorException(
+                    path + ".filter", "needs 'categories', because it tests entities of the world model");
+        }
+        return new Stage(references, from, categories, filter, where, quantifier(node, path), moving.booleanValue());
+    }
+
+    private static String filter(JsonNode node, String path) throws InvalidDescriptorException {
+        if (!node.isTextual()) {
+            throw new InvalidDescriptorException(path, "expected a CEL expression as a string, found " + brief(node));
+        }
+        String expression = node.textValue();
+        if (expression.codePoints().anyMatch(DescriptorParser::isUnfitForMqtt)) {
+            throw new InvalidDescriptorException(
+                    path, "has a control character or invalid Unicode, expected a CEL escape sequence in its place");
+        }
+        try {
+            return EntityFilter.compile(expression).expression();
+        } catch (IllegalArgumentException e) {
+            throw new InvalidDescriptorException(path, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * A field edge sends the canonical text in a user property (MQTT 5.0 §1.5.4), and that text escapes only the
+     * characters below U+0020.
+     */
+    private static boolean isUnfitForMqtt(int codePoint) {
+        return (codePoint >= ' ' && Character.isISOControl(codePoint))
+                || Character.getType(codePoint) == Character.SURROGATE
+                || Utf16.isNoncharacter(codePoint);
     }
 
     private static Quantifier quantifier(JsonNode node, String path) throws InvalidDescriptorException {

@@ -44,6 +44,16 @@ record BadDescriptor(String json, String path, String problem, boolean schema) {
                         "{\"stages\":[{\"references\":[\"a\"],\"categories\":[\"x\"]}],\"name\":1}",
                         "$",
                         "unknown key 'name'"),
+                bySchema(stage(",\"filter\":true"), "$.stages[0].filter", "expected a CEL expression"),
+                bySchema(stage(",\"filter\":\"" + "x".repeat(2_049) + "\""), "$.stages[0].filter", "2049"),
+                byParser(stage(",\"filter\":\"true && payload.x\""), "$.stages[0].filter", "column 9"),
+                byParser(stage(",\"filter\":\"properties.floors > 3\""), "$.stages[0].filter", "(string, int)"),
+                byParser(stage(",\"filter\":\"id == '\\u0085'\""), "$.stages[0].filter", "control character"),
+                byParser(stage(",\"filter\":\"id == '\\ud800'\""), "$.stages[0].filter", "invalid Unicode"),
+                bySchema(
+                        "{\"stages\":[{\"references\":[\"a\"],\"moving\":true,\"filter\":\"true\"}]}",
+                        "$.stages[0].filter",
+                        "needs 'categories'"),
                 bySchema(stage(",\"radius\":1"), "$.stages[0]", "unknown key 'radius'"),
                 bySchema(
                         "{\"stages\":[{\"references\":[\"a\"]}]}",

@@ -33,6 +33,9 @@ final class Descriptors {
                         + "{\"references\":[\"b\"],\"from\":[0],\"categories\":[\"x\"],\"match\":\"all\"},"
                         + "{\"from\":[1,0],\"categories\":[\"x\",\"y\"],\"match\":\"none\"}],\"select\":[2,0]}",
                 stage(",\"match\":\"any\""),
+                "{\"stages\":[{\"categories\":[\"site\"],\"moving\":false}]}",
+                stage(",\"filter\":\"properties.name == \\\"ü😀\\\"\\n|| id.startsWith('a')\\n\""),
+                stage(",\"filter\":\"has(properties.tier)\",\"moving\":true"),
                 where("{\"relation\":\"ST_Within\"}"),
                 where("{\"relation\":\"COVEREDBY\"}"),
                 where("{\"relation\":\"st_disjoint\"}"),

@@ -40,6 +40,12 @@ final class RandomDescriptors {
                 members.add(
                         "\"match\":" + (rarely(random) ? "\"most\"" : pick(random, "\"any\"", "\"all\"", "\"none\"")));
             }
+            if (random.nextInt(10) == 0) {
+                members.add("\"filter\":"
+                        + (rarely(random)
+                                ? pick(random, "\"\"", "true", "null")
+                                : pick(random, "\"has(properties.name)\"", "\" id != \\\"ü\\\"\\n\"")));
+            }
             if (random.nextInt(40) == 0) {
                 members.add("\"extra\":1");
             }

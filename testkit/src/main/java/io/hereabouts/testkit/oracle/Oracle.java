@@ -22,6 +22,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import net.sf.geographiclib.Geodesic;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
@@ -37,6 +39,8 @@ import org.locationtech.jts.io.WKTReader;
  */
 public final class Oracle {
 
+    private static final Pattern PROPERTY_EQUALS = Pattern.compile("properties\\.(\\w+) == '([^'\\\\]*)'");
+
     private final Map<String, PhysicalEntity> world = new LinkedHashMap<>();
     private final List<Active> subscriptions = new ArrayList<>();
     private final Map<String, Location> locations = new ConcurrentHashMap<>();
@@ -44,7 +48,8 @@ public final class Oracle {
     /**
      * @param entities the world; ids must differ
      * @param subscriptions those that are active while anything is published
-     * @throws IllegalArgumentException if a descriptor refers to an entity that is not in the world
+     * @throws IllegalArgumentException if a descriptor refers to an entity that is not in the world, or has a filter
+     *     that is not of the form {@code properties.name == 'value'}
      */
     public Oracle(Collection<PhysicalEntity> entities, Collection<Subscribed> subscriptions) {
         for (PhysicalEntity entity : entities) {
@@ -169,6 +174,7 @@ public final class Oracle {
             String id = candidate.id().value();
             if (!referenceIds.contains(id)
                     && isOneOf(candidate, stage.categories())
+                    && (stage.filter() == null || passes(candidate, stage.filter()))
                     && (stage.moving()
                             || !stage.isSpatial()
                             || holds(stage.match(), stage.where(), candidate.geometry(), references))) {
@@ -190,6 +196,15 @@ public final class Oracle {
             case ALL -> yes > 0 && yes == references.size();
             case NONE -> yes == 0;
         };
+    }
+
+    /** The oracle shares no CEL with the product, so it knows only one form of filter. */
+    private static boolean passes(PhysicalEntity entity, String filter) {
+        Matcher comparison = PROPERTY_EQUALS.matcher(filter);
+        if (!comparison.matches()) {
+            throw new IllegalArgumentException("expected properties.name == 'value', found " + filter);
+        }
+        return comparison.group(2).equals(entity.properties().values().get(comparison.group(1)));
     }
 
     private static boolean isOneOf(PhysicalEntity entity, List<Category> wanted) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Condition.And;
@@ -17,6 +18,7 @@ import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Relation;
 import io.hereabouts.model.neighborhood.Stage;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,23 @@ class OracleTest {
         assertThat(resolve(one("west", "zone", related(Relation.TOUCHES)))).containsExactly("east");
         assertThat(resolve(one("d1", "detector", related(Relation.DISJOINT)))).containsExactly("d2", "d3", "far");
         assertThat(resolve(one("west", "detector", dwithin(60_000)))).containsExactly("d1", "d2", "d3");
+    }
+
+    @Test
+    void shouldSelectByPropertyWithoutReferences() {
+        PhysicalEntity gold = entity("gold", "POINT (9 9)", "site").with(new EntityProperties(Map.of("tier", "gold")));
+        Oracle oracle = new Oracle(List.of(gold, entity("other", "POINT (9 9)", "site")), List.of());
+        Stage stage = new Stage(
+                List.of(),
+                List.of(),
+                List.of(Category.of("site")),
+                "properties.tier == 'gold'",
+                Condition.INTERSECTS,
+                Quantifier.ANY,
+                false);
+
+        assertThat(oracle.resolve(NeighborhoodDescriptor.canonical(List.of(stage), List.of())))
+                .containsExactly("gold");
     }
 
     @Test

@@ -18,7 +18,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 
@@ -90,20 +89,20 @@ final class Snapshot implements WorldView<RuntimeException> {
     }
 
     @Override
-    public void all(List<Category> categories, Sink each) throws UnresolvableException {
-        for (CategoryIndex index : selectedBy(categories)) {
+    public void all(Stage stage, Sink each) throws UnresolvableException {
+        for (CategoryIndex index : selectedBy(stage.categories())) {
             emit(index.entities(), each);
         }
     }
 
     @Override
-    public void ids(List<Category> categories, Consumer<EntityId> each) {
-        selectedBy(categories).forEach(index -> index.entities().forEach(entity -> each.accept(entity.id())));
+    public void ids(Stage stage, IdSink each) throws UnresolvableException {
+        all(stage, (id, geometry, properties) -> each.accept(id, properties));
     }
 
     private static void emit(List<PhysicalEntity> entities, Sink each) throws UnresolvableException {
         for (PhysicalEntity entity : entities) {
-            each.accept(entity.id(), entity.geometry());
+            each.accept(entity.id(), entity.geometry(), entity.properties());
         }
     }
 

@@ -13,24 +13,31 @@ import java.util.List;
 import org.locationtech.jts.geom.Envelope;
 
 /**
- * A statement that proposes entities. Its rows have an id and a geometry in WKB, but for one, which has no id and the
- * version of the world in eight bytes. The text depends only on the kind of question and the top levels of its
- * categories, so that the driver prepares it on the server when it comes again. For one thread.
+ * A statement that proposes entities. Its rows have an id, a geometry in WKB and properties in JSON, which are empty
+ * unless the stage has a filter. One more row has no id, and the version of the world in eight bytes. The text depends
+ * only on the kind of question and the top levels of its categories, so that the driver prepares it on the server when
+ * it comes again. For one thread.
  */
 final class CandidateQuery {
 
-    /** A larger geometry is null in the rows of candidates, so that their number bounds the memory that they take. */
+    /**
+     * A larger geometry, or larger properties, are null in the rows of candidates, so that the number of rows bounds the
+     * memory that they take.
+     */
     private static final int MAX_BYTES = 2_000;
 
     /** As PostGIS stores one: a header of 16 bytes and two doubles. */
     private static final int POINT_BYTES = 32;
 
-    private static final String VERSION = "SELECT NULL, int8send(version) FROM hereabouts.world UNION ALL ";
-    private static final String ENTITY = "SELECT id, ST_AsBinary(geom)";
+    private static final String VERSION = "SELECT NULL, int8send(version), NULL FROM hereabouts.world UNION ALL ";
+    private static final String NO_PROPERTIES = "'{}'::text";
     /** The stored size is known without reading a geometry, but beyond a point's it may be that of a compressed one. */
-    private static final String CANDIDATE = "SELECT c.id, CASE WHEN pg_column_size(c.geom) <= " + POINT_BYTES
+    private static final String SMALL_GEOMETRY = "CASE WHEN pg_column_size(c.geom) <= " + POINT_BYTES
             + " OR (pg_column_size(c.geom) <= " + MAX_BYTES + " AND ST_MemSize(c.geom) <= " + MAX_BYTES
-            + ") THEN ST_AsBinary(c.geom) END FROM hereabouts.entity c";
+            + ") THEN ST_AsBinary(c.geom) END";
+
+    private static final String SMALL_PROPERTIES =
+            "CASE WHEN octet_length(c.properties::text) <= " + MAX_BYTES + " THEN c.properties::text END";
 
     private final StringBuilder text = new StringBuilder(VERSION);
     private final List<Object> parameters = new ArrayList<>();
@@ -38,15 +45,16 @@ final class CandidateQuery {
     private CandidateQuery() {}
 
     /** The entities with these ids, however large they are. */
-    static CandidateQuery entities(List<EntityId> ids) {
+    static CandidateQuery entities(List<EntityId> ids, Stage stage) {
         Object asked = ids.stream().map(EntityId::value).toArray(String[]::new);
-        return new CandidateQuery().add(ENTITY + " FROM hereabouts.entity WHERE id = ANY (?::text[])", asked);
+        return new CandidateQuery().add(entity(stage) + " FROM hereabouts.entity WHERE id = ANY (?::text[])", asked);
     }
 
     /** An entity, and the other candidates of a stage that are {@link #near} its box. */
     static CandidateQuery entityAndNear(EntityId id, Stage stage) {
         return new CandidateQuery()
-                .add("SELECT e.* FROM hereabouts.entity r, LATERAL (" + ENTITY + " UNION ALL " + CANDIDATE)
+                .add("SELECT e.* FROM hereabouts.entity r, LATERAL (" + entity(stage) + " UNION ALL "
+                        + candidates(stage, SMALL_GEOMETRY))
                 .whereNear(stage, "r.geom")
                 .add(" AND c.id <> r.id) e WHERE r.id = ?", id.value());
     }
@@ -56,7 +64,7 @@ final class CandidateQuery {
         if (boxes.size() == 1) {
             Envelope box = boxes.get(0);
             return new CandidateQuery()
-                    .add(CANDIDATE)
+                    .add(candidates(stage, SMALL_GEOMETRY))
                     .whereNear(
                             stage,
                             "ST_MakeEnvelope(?, ?, ?, ?, 4326)",
@@ -67,7 +75,8 @@ final class CandidateQuery {
         }
         return new CandidateQuery()
                 .add(
-                        CANDIDATE + ", unnest(?::float8[], ?::float8[], ?::float8[], ?::float8[]) box (w, s, e, n)",
+                        candidates(stage, SMALL_GEOMETRY)
+                                + ", unnest(?::float8[], ?::float8[], ?::float8[], ?::float8[]) box (w, s, e, n)",
                         boxes.stream().mapToDouble(Envelope::getMinX).toArray(),
                         boxes.stream().mapToDouble(Envelope::getMinY).toArray(),
                         boxes.stream().mapToDouble(Envelope::getMaxX).toArray(),
@@ -75,16 +84,23 @@ final class CandidateQuery {
                 .whereNear(stage, "ST_MakeEnvelope(w, s, e, n, 4326)");
     }
 
-    /** All entities of these categories, as candidates. */
-    static CandidateQuery all(List<Category> categories) {
-        return new CandidateQuery().add(CANDIDATE).whereIn(categories);
+    /** All entities of the stage's categories, as candidates. */
+    static CandidateQuery all(Stage stage) {
+        return new CandidateQuery().add(candidates(stage, SMALL_GEOMETRY)).whereIn(stage.categories());
     }
 
     /** The same without geometries. */
-    static CandidateQuery ids(List<Category> categories) {
-        return new CandidateQuery()
-                .add("SELECT c.id, NULL::bytea FROM hereabouts.entity c")
-                .whereIn(categories);
+    static CandidateQuery ids(Stage stage) {
+        return new CandidateQuery().add(candidates(stage, "NULL::bytea")).whereIn(stage.categories());
+    }
+
+    private static String entity(Stage stage) {
+        return "SELECT id, ST_AsBinary(geom), " + (stage.filter() == null ? NO_PROPERTIES : "properties::text");
+    }
+
+    private static String candidates(Stage stage, String geometry) {
+        return "SELECT c.id, " + geometry + ", " + (stage.filter() == null ? NO_PROPERTIES : SMALL_PROPERTIES)
+                + " FROM hereabouts.entity c";
     }
 
     String text() {

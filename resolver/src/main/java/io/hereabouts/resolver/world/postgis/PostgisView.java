@@ -1,8 +1,8 @@
 package io.hereabouts.resolver.world.postgis;
 
 import io.hereabouts.model.entity.Antimeridian;
-import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.geometry.Locality;
 import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
@@ -11,6 +11,7 @@ import io.hereabouts.resolver.world.NeighborhoodSearch;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldView;
+import io.hereabouts.schemas.record.JsonProperties;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -21,10 +22,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
-import org.locationtech.jts.geom.Geometry;
 
 /**
  * The world as one resolution reads it on one connection. To end a transaction costs a round trip, as much as a small
@@ -33,16 +32,19 @@ import org.locationtech.jts.geom.Geometry;
  */
 final class PostgisView implements WorldView<SQLException> {
 
-    /** Without a cursor the driver holds all rows of a statement: some 10 MB of streets, 100 MB at worst. */
+    /** Without a cursor the driver holds all rows of a statement: some 10 MB of streets, 200 MB at worst. */
     static final int MAX_ROWS = 50_000;
 
     private static final int FETCHED_ROWS = 10_000;
     private static final int LARGE_AT_A_TIME = 32;
     private static final long UNKNOWN = -1;
 
-    /** @param wkb null if it is large, or was not asked for */
+    /**
+     * @param wkb null if the geometry is large, or was not asked for
+     * @param json null if the properties are large
+     */
     @SuppressWarnings("ArrayRecordComponent") // rows are never compared
-    private record Row(EntityId id, byte @Nullable [] wkb) {}
+    private record Row(EntityId id, byte @Nullable [] wkb, @Nullable String json) {}
 
     private interface RowSink {
         void accept(Row row) throws UnresolvableException;
@@ -90,14 +92,14 @@ final class PostgisView implements WorldView<SQLException> {
     public void named(Stage stage, Sink each) throws SQLException, UnresolvableException {
         List<EntityId> ids = stage.named();
         if (!connection.getAutoCommit() || !isAtOneEntity(stage)) {
-            entities(ids, each);
+            entities(ids, stage, each);
             return;
         }
         EntityId reference = ids.get(0);
         List<Row> candidates = new ArrayList<>();
         run(CandidateQuery.entityAndNear(reference, stage), row -> {
             if (row.id.equals(reference)) {
-                each.accept(reference, geometry(row));
+                emit(row, each);
             } else {
                 candidates.add(row);
             }
@@ -125,18 +127,25 @@ final class PostgisView implements WorldView<SQLException> {
             run(CandidateQuery.near(stage, boxes), row -> propose(row, each));
         }
         ahead = null;
-        proposeLarge(each);
+        proposeLarge(stage, each);
     }
 
     @Override
-    public void all(List<Category> categories, Sink each) throws SQLException, UnresolvableException {
-        run(CandidateQuery.all(categories), row -> propose(row, each));
-        proposeLarge(each);
+    public void all(Stage stage, Sink each) throws SQLException, UnresolvableException {
+        run(CandidateQuery.all(stage), row -> propose(row, each));
+        proposeLarge(stage, each);
     }
 
     @Override
-    public void ids(List<Category> categories, Consumer<EntityId> each) throws SQLException, UnresolvableException {
-        run(CandidateQuery.ids(categories), row -> each.accept(row.id));
+    public void ids(Stage stage, IdSink each) throws SQLException, UnresolvableException {
+        run(CandidateQuery.ids(stage), row -> {
+            if (row.json == null) {
+                large.add(row.id);
+            } else {
+                each.accept(row.id, properties(row));
+            }
+        });
+        proposeLarge(stage, (id, geometry, properties) -> each.accept(id, properties));
     }
 
     @Override
@@ -145,27 +154,32 @@ final class PostgisView implements WorldView<SQLException> {
     }
 
     private void propose(Row row, Sink each) throws UnresolvableException {
-        if (row.wkb == null) {
+        if (row.wkb == null || row.json == null) {
             large.add(row.id);
         } else {
-            each.accept(row.id, geometry(row));
+            emit(row, each);
         }
     }
 
-    private void proposeLarge(Sink each) throws SQLException, UnresolvableException {
-        entities(List.copyOf(large), each);
+    private void proposeLarge(Stage stage, Sink each) throws SQLException, UnresolvableException {
+        entities(List.copyOf(large), stage, each);
         large.clear();
     }
 
-    private void entities(List<EntityId> ids, Sink each) throws SQLException, UnresolvableException {
+    private void entities(List<EntityId> ids, Stage stage, Sink each) throws SQLException, UnresolvableException {
         for (int from = 0; from < ids.size(); from += LARGE_AT_A_TIME) {
             List<EntityId> some = ids.subList(from, Math.min(ids.size(), from + LARGE_AT_A_TIME));
-            run(CandidateQuery.entities(some), row -> each.accept(row.id, geometry(row)));
+            run(CandidateQuery.entities(some, stage), row -> emit(row, each));
         }
     }
 
-    private static Geometry geometry(Row row) {
-        return Wkb.read(Objects.requireNonNull(row.wkb));
+    private static void emit(Row row, Sink each) throws UnresolvableException {
+        each.accept(row.id, Wkb.read(Objects.requireNonNull(row.wkb)), properties(row));
+    }
+
+    private static EntityProperties properties(Row row) {
+        String json = Objects.requireNonNull(row.json);
+        return json.equals("{}") ? EntityProperties.NONE : JsonProperties.read(json);
     }
 
     private void run(CandidateQuery select, RowSink each) throws SQLException, UnresolvableException {
@@ -212,7 +226,7 @@ final class PostgisView implements WorldView<SQLException> {
             }
             String id = rows.getString(1);
             if (id != null) {
-                each.accept(new Row(EntityId.of(id), rows.getBytes(2)));
+                each.accept(new Row(EntityId.of(id), rows.getBytes(2), rows.getString(3)));
             } else {
                 requireSameVersion(ByteBuffer.wrap(rows.getBytes(2)).getLong());
             }
