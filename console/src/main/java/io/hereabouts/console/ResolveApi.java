@@ -13,8 +13,8 @@ import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
+import io.hereabouts.resolver.world.CategoryWarning;
 import io.hereabouts.resolver.world.Resolution;
-import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -113,8 +113,8 @@ final class ResolveApi {
             stages.add(new ResolvedStage(
                     ids.size(), descriptor.select().contains(i), stage.moving(), references, features(index, ids)));
         }
-        List<String> warnings = UnknownCategory.in(descriptor, resolution, world).stream()
-                .map(each -> UnknownCategory.warning(List.of(each)))
+        List<String> warnings = CategoryWarning.in(descriptor, resolution, world).stream()
+                .map(CategoryWarning::text)
                 .toList();
         return new Resolved(resolution.worldVersion(), resolution.selected().size(), warnings, stages);
     }

@@ -111,6 +111,11 @@ final class FaultyWorld implements WorldModel {
     }
 
     @Override
+    public List<Category> categoriesWithoutGeometry(SortedSet<Category> categories) throws WorldUnavailableException {
+        return world.categoriesWithoutGeometry(categories);
+    }
+
+    @Override
     public Optional<PhysicalEntity> entity(EntityId id) throws WorldUnavailableException {
         return world.entity(id);
     }

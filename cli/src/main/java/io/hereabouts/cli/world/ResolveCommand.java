@@ -12,8 +12,8 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.exporting.GeoJsonExport;
+import io.hereabouts.resolver.world.CategoryWarning;
 import io.hereabouts.resolver.world.Resolution;
-import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
@@ -65,7 +65,7 @@ public final class ResolveCommand implements Callable<Integer> {
         try (WorldSource world = Connections.world(settings, wiring)) {
             Resolution resolution = world.world().resolve(descriptor);
             print(descriptor, resolution, world.world());
-            String warning = UnknownCategory.warning(UnknownCategory.in(descriptor, resolution, world.world()));
+            String warning = CategoryWarning.line(CategoryWarning.in(descriptor, resolution, world.world()));
             if (!warning.isEmpty()) {
                 spec.commandLine().getErr().println("warning: " + warning);
             }

@@ -23,7 +23,11 @@ record Refusal(ReasonCode reasonCode, String reason) {
     }
 
     static Refusal unknownReferences(String descriptor, List<EntityId> ids) {
-        String where = Geofence.OfEntity.ofCanonical(descriptor).isPresent() ? "geofence" : "$.stages";
-        return new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, where + ": unknown entity '" + ids.get(0) + "'");
+        String unknown = "unknown entity '" + ids.get(0) + "'";
+        return new Refusal(
+                ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                Geofence.OfEntity.ofCanonical(descriptor).isPresent()
+                        ? "geofence: " + unknown
+                        : "$.stages: " + unknown + ", or it has no geometry");
     }
 }

@@ -7,9 +7,9 @@ import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.filters.Decision.Resolve;
+import io.hereabouts.resolver.world.CategoryWarning;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.Resolution;
-import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -116,6 +116,7 @@ public final class ResolutionExecutor implements AutoCloseable {
             return;
         } catch (UnresolvableException e) {
             ReasonCode code = e.reason() == UnresolvableException.Reason.UNKNOWN_REFERENCE
+                            || e.reason() == UnresolvableException.Reason.NO_GEOMETRY
                     ? ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR
                     : ReasonCode.QUOTA_EXCEEDED;
             refuse(e.reason().name().toLowerCase(Locale.ROOT), begin, code, e, refused);
@@ -146,8 +147,7 @@ public final class ResolutionExecutor implements AutoCloseable {
             throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
         NeighborhoodDescriptor parsed = DescriptorParser.CANONICAL.parse(resolve.descriptor());
         Resolution resolution = world.resolve(parsed, resolve.unknown());
-        SpatialFilter filter =
-                SpatialFilter.of(resolution, partitions).warningOf(unknownCategories(parsed, resolution));
+        SpatialFilter filter = SpatialFilter.of(resolution, partitions).warningOf(warnings(parsed, resolution));
         if (filter.largestSliceBytes() > MAX_SLICE_BYTES) {
             throw new TooLargeException("$: the neighborhood's " + filter.total() + " entities need "
                     + filter.largestSliceBytes() + " bytes in one partition, the limit is " + MAX_SLICE_BYTES);
@@ -189,9 +189,9 @@ public final class ResolutionExecutor implements AutoCloseable {
     }
 
     /** A neighborhood is not refused for want of a warning. */
-    private List<UnknownCategory> unknownCategories(NeighborhoodDescriptor descriptor, Resolution resolution) {
+    private List<CategoryWarning> warnings(NeighborhoodDescriptor descriptor, Resolution resolution) {
         try {
-            return UnknownCategory.in(descriptor, resolution, world);
+            return CategoryWarning.in(descriptor, resolution, world);
         } catch (WorldUnavailableException e) {
             LOG.info("Failed to check the categories of neighborhood {}: {}", descriptor.id(), e.getMessage());
             return List.of();

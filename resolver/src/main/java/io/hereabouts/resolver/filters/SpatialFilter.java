@@ -2,9 +2,9 @@ package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Sha256;
+import io.hereabouts.resolver.world.CategoryWarning;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.Resolution;
-import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.SliceIds;
 import java.nio.ByteBuffer;
@@ -95,15 +95,15 @@ record SpatialFilter(
         return new SpatialFilter(worldVersion, total, slices, digest, unknown, footprint, warning, stageArea);
     }
 
-    /** This filter with a warning, which the first entity of such a category ends, wherever it lies. */
-    SpatialFilter warningOf(List<UnknownCategory> categories) {
+    /** This filter with a warning, which a change of any entity of such a category may end. */
+    SpatialFilter warningOf(List<CategoryWarning> categories) {
         if (categories.isEmpty()) {
             return this;
         }
         Footprint wider =
-                footprint.and(categories.stream().map(UnknownCategory::category).toList());
+                footprint.and(categories.stream().map(CategoryWarning::category).toList());
         return new SpatialFilter(
-                worldVersion, total, slices, digest, unknown, wider, UnknownCategory.warning(categories), area);
+                worldVersion, total, slices, digest, unknown, wider, CategoryWarning.line(categories), area);
     }
 
     private static long digest(List<Slice> slices) {

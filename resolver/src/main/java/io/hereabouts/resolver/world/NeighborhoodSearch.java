@@ -7,6 +7,7 @@ import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +38,7 @@ public final class NeighborhoodSearch {
     /**
      * What the descriptor means in this world. May be asked again, in the time that is left.
      *
-     * @throws UnresolvableException if a reference is unknown and to be refused, or a limit is exceeded
+     * @throws UnresolvableException if a reference is unknown or has no geometry and is to be refused, or a limit is exceeded
      */
     public <X extends Exception> Resolution in(WorldView<X> world) throws X, UnresolvableException {
         ReferenceGeometries held = new ReferenceGeometries();
@@ -51,16 +52,21 @@ public final class NeighborhoodSearch {
             world.named(stage, hold);
             Set<EntityId> references = new HashSet<>();
             for (EntityId id : stage.named()) {
-                if (held.has(id)) {
+                if (held.has(id) && !held.of(id).isEmpty()) {
                     references.add(id);
-                } else if (onUnknown == UnknownReferences.REFUSE) {
-                    throw UnresolvableException.unknownReference(index, id);
-                } else {
+                } else if (onUnknown == UnknownReferences.LEAVE_OUT) {
                     unknown.add(id);
+                } else if (held.has(id)) {
+                    throw UnresolvableException.noGeometry(index, "references", id);
+                } else {
+                    throw UnresolvableException.unknownReference(index, id);
                 }
             }
             stage.from().forEach(earlier -> references.addAll(found.get(earlier)));
             List<Geometry> geometries = inlineGeometries(stage);
+            if (onUnknown == UnknownReferences.REFUSE && geometries.isEmpty()) {
+                requireSomeGeometry(index, references, held);
+            }
             if (stage.moving()) {
                 references.stream().sorted().map(held::of).forEach(geometries::add);
                 movingReferences = geometries;
@@ -86,6 +92,14 @@ public final class NeighborhoodSearch {
             throw UnresolvableException.tooManyEntities(resolution.selected().size(), limits);
         }
         return resolution;
+    }
+
+    /** An earlier stage may find some entities without geometry, but it is a mistake if it finds only such entities. */
+    private static void requireSomeGeometry(int stage, Set<EntityId> references, ReferenceGeometries held)
+            throws UnresolvableException {
+        if (!references.isEmpty() && references.stream().map(held::of).allMatch(Geometry::isEmpty)) {
+            throw UnresolvableException.noGeometry(stage, "from", Collections.min(references));
+        }
     }
 
     private boolean isReferredTo(int stage) {

@@ -11,7 +11,7 @@ import org.locationtech.jts.geom.Geometry;
  * @param worldVersion the version that all of it is from
  * @param stages the entities of each stage, by stage index; each list sorted and without duplicates
  * @param selected the neighborhood: the union of the stages that the descriptor selects, sorted and without duplicates
- * @param unknown references that the world does not have and that were left out, sorted
+ * @param unknown references that were left out, because the world does not have them or they have no geometry; sorted
  * @param footprint what of the world it depended on
  * @param movingReferences what a moving stage relates locations to, always in the same order; the entities of such a
  *     stage are all of its categories, since any of them may come there

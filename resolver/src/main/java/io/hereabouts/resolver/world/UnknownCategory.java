@@ -23,9 +23,6 @@ import java.util.stream.Stream;
  */
 public record UnknownCategory(Category category, Optional<Category> nearest) {
 
-    /** Bounds the search for suggestions, and the length of a warning. */
-    private static final int MAX_REPORTED = 5;
-
     /** The unknown categories of a resolved descriptor. Asks the world only where the resolution does not tell. */
     public static List<UnknownCategory> in(NeighborhoodDescriptor descriptor, Resolution resolution, WorldModel world)
             throws WorldUnavailableException {
@@ -43,7 +40,7 @@ public record UnknownCategory(Category category, Optional<Category> nearest) {
     public static List<UnknownCategory> among(SortedSet<Category> asked, Collection<Category> existing) {
         return asked.stream()
                 .filter(category -> existing.stream().noneMatch(category::selects))
-                .limit(MAX_REPORTED)
+                .limit(CategoryWarning.MAX_REPORTED)
                 .map(category -> new UnknownCategory(category, nearest(category, existing)))
                 .toList();
     }

@@ -15,6 +15,8 @@ public final class UnresolvableException extends Exception {
     public enum Reason {
         /** A reference names an entity that the world does not have. */
         UNKNOWN_REFERENCE,
+        /** A stage refers to entities that have no geometry, such as vehicles. */
+        NO_GEOMETRY,
         /** The neighborhood has more entities than allowed, or more references. */
         TOO_MANY_ENTITIES,
         /** The resolution took longer than allowed. */
@@ -36,6 +38,15 @@ public final class UnresolvableException extends Exception {
     public static UnresolvableException unknownReference(int stage, EntityId id) {
         return new UnresolvableException(
                 Reason.UNKNOWN_REFERENCE, "$.stages[" + stage + "].references", "unknown entity '" + id + "'");
+    }
+
+    /** @param key {@code references} or {@code from} */
+    static UnresolvableException noGeometry(int stage, String key, EntityId id) {
+        return new UnresolvableException(
+                Reason.NO_GEOMETRY,
+                "$.stages[" + stage + "]." + key,
+                "entity '" + id + "' has no geometry to compare with; for the surroundings of a moving client, use the"
+                        + " geofence AROUND");
     }
 
     /** The neighborhood is larger than {@code limits} allow. */

@@ -60,6 +60,9 @@ public interface WorldModel extends AutoCloseable {
     /** Those of these categories that select no entity of the newest version; see {@link UnknownCategory#among}. */
     List<UnknownCategory> unknownCategories(SortedSet<Category> categories) throws WorldUnavailableException;
 
+    /** Those of these categories that select no entity with a geometry in the newest version, in their order. */
+    List<Category> categoriesWithoutGeometry(SortedSet<Category> categories) throws WorldUnavailableException;
+
     /** The entity with this id in the newest version, or empty if there is none. */
     Optional<PhysicalEntity> entity(EntityId id) throws WorldUnavailableException;
 

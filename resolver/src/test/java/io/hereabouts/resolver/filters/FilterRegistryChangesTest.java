@@ -17,13 +17,12 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.resolver.ownership.InputOffset;
-import io.hereabouts.resolver.world.UnknownCategory;
+import io.hereabouts.resolver.world.CategoryWarning;
 import io.hereabouts.resolver.world.UnknownReferences;
 import io.hereabouts.resolver.world.WorldChange;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -267,7 +266,8 @@ class FilterRegistryChangesTest {
     @Test
     void shouldWarnOfAnUnknownCategoryUntilAnEntityHasIt() {
         FilterRegistry warning = SampleFilters.registry(new FilterInventory(id -> true), 1);
-        List<UnknownCategory> unknown = List.of(new UnknownCategory(Category.of("later"), Optional.empty()));
+        List<CategoryWarning> unknown =
+                List.of(new CategoryWarning(Category.of("later"), "no entity has the category 'later'"));
         warning.join(request(ID, 1), "a");
 
         assertThat(warning.resolved(ID, filter(1, "here").warningOf(unknown), 0).replies())

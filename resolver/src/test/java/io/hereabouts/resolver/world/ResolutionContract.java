@@ -420,13 +420,56 @@ public abstract class ResolutionContract extends WorldFixture {
 
         assertThat(world.entity(EntityId.of("bus")).orElseThrow().hasGeometry()).isFalse();
         assertThat(resolve(near("zone", "bus", 1e7))).isEmpty();
-        assertThat(resolve(near("bus", "kiosk", 1e7))).isEmpty();
         assertThat(resolve(stage("zone", List.of("bus"), "{\"relation\":\"within\"}")))
                 .isEmpty();
         assertThat(resolve(stage("zone", List.of("bus"), "{\"relation\":\"disjoint\"}")))
                 .containsExactly("bus");
-        assertThat(resolve(stage("bus", List.of("kiosk"), "{\"relation\":\"disjoint\"}")))
-                .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    {"references": ["zone", "bus/7"], "categories": ["kiosk"]};          $.stages[0].references
+                    {"references": ["bus/7"], "moving": true};                           $.stages[0].references
+                    {"categories": ["bus"]}, {"from": [0], "categories": ["kiosk"]};     $.stages[1].from
+                    """)
+    void shouldRefuseReferencesWithoutGeometry(String stages, String path) throws Exception {
+        smallTown();
+        put("bus/7", "bus", "GEOMETRYCOLLECTION EMPTY");
+
+        assertThatThrownBy(() -> resolve("{\"stages\": [" + stages + "]}"))
+                .isInstanceOf(UnresolvableException.class)
+                .hasMessageStartingWith(path + ": entity 'bus/7' has no geometry");
+    }
+
+    @Test
+    void shouldLeaveOutAReferenceThatHasLostItsGeometryAndAcceptSomeFromAnEarlierStage() throws Exception {
+        smallTown();
+        put("square", "zone/new", "GEOMETRYCOLLECTION EMPTY");
+
+        assertThat(world.resolve(PARSER.parse(near("square", "kiosk", 500)), UnknownReferences.LEAVE_OUT)
+                        .unknown())
+                .containsExactly(EntityId.of("square"));
+        assertThat(
+                        resolve(
+                                """
+                {"stages": [{"categories": ["zone"]}, {"from": [0], "categories": ["kiosk"]}], "select": [1]}"""))
+                .containsExactly("border");
+    }
+
+    @Test
+    void shouldWarnOfAStageThatIsEmptyBecauseItsCandidatesHaveNoGeometry() throws Exception {
+        smallTown();
+        put("bus/7", "vehicle/bus", "GEOMETRYCOLLECTION EMPTY");
+        NeighborhoodDescriptor descriptor = PARSER.parse(
+                """
+                {"stages": [{"references": ["zone"], "categories": ["vehicle", "roadside", "hospital"]}]}""");
+
+        assertThat(CategoryWarning.line(CategoryWarning.in(descriptor, world.resolve(descriptor), world)))
+                .isEqualTo("no entity has the category 'hospital'; the entities of the category 'vehicle' have no"
+                        + " geometry; a stage with \"moving\": true tests where they publish");
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.index.strtree.STRtree;
@@ -64,6 +65,12 @@ final class CategoryIndex {
 
     boolean isEmpty() {
         return base.entities.size() == deleted.size() && inserted.isEmpty();
+    }
+
+    /** Whether some entity has a geometry. */
+    boolean hasGeometry() {
+        return Stream.concat(inserted.stream(), base.entities.stream())
+                .anyMatch(entity -> entity.hasGeometry() && !deleted.contains(entity));
     }
 
     /** All of them; O(n) if any has come or gone. */

@@ -72,6 +72,14 @@ public final class InMemoryWorld implements WorldModel {
     }
 
     @Override
+    public List<Category> categoriesWithoutGeometry(SortedSet<Category> categories) {
+        Snapshot world = newest;
+        return categories.stream()
+                .filter(category -> !world.hasGeometryIn(category))
+                .toList();
+    }
+
+    @Override
     public Optional<PhysicalEntity> entity(EntityId id) {
         return Optional.ofNullable(newest.entity(id));
     }

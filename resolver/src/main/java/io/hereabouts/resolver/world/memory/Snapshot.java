@@ -120,6 +120,10 @@ final class Snapshot implements WorldView<RuntimeException> {
         return byCategory.keySet();
     }
 
+    boolean hasGeometryIn(Category category) {
+        return selectedBy(List.of(category)).stream().anyMatch(CategoryIndex::hasGeometry);
+    }
+
     Collection<PhysicalEntity> entities() {
         return byId.values();
     }

@@ -58,6 +58,12 @@ public final class PostgisWorld implements WorldModel {
                    SELECT true FROM e LIMIT 1) IS NULL
             LIMIT 1""";
 
+    private static final String CATEGORIES_WITHOUT_GEOMETRY =
+            """
+            SELECT ARRAY(SELECT category FROM unnest(?::text[]) AS asked(category)
+            WHERE (WITH e AS MATERIALIZED (SELECT geom FROM hereabouts.entity WHERE selectors @> ARRAY[asked.category])
+                   SELECT true FROM e WHERE NOT ST_IsEmpty(geom) LIMIT 1) IS NULL)""";
+
     private final Transactions transactions;
     private final VersionListener listener;
     private final ResolutionLimits limits;
@@ -171,6 +177,20 @@ public final class PostgisWorld implements WorldModel {
                 statement.setArray(1, connection.createArrayOf("text", asked));
                 try (ResultSet row = statement.executeQuery()) {
                     return row.next() ? UnknownCategory.among(categories, categories(row.getArray(1))) : List.of();
+                }
+            }
+        });
+    }
+
+    @Override
+    public List<Category> categoriesWithoutGeometry(SortedSet<Category> categories) throws WorldUnavailableException {
+        Object[] asked = categories.stream().map(Category::path).toArray();
+        return read(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(CATEGORIES_WITHOUT_GEOMETRY)) {
+                statement.setArray(1, connection.createArrayOf("text", asked));
+                try (ResultSet row = statement.executeQuery()) {
+                    row.next();
+                    return List.copyOf(categories(row.getArray(1)));
                 }
             }
         });

@@ -1,0 +1,58 @@
+package io.hereabouts.resolver.world;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * A category of a descriptor that is probably a mistake. The descriptor is not refused for it, because suitable
+ * entities may be imported later. Immutable.
+ *
+ * @param text the warning for the subscriber
+ */
+public record CategoryWarning(Category category, String text) {
+
+    /** Bounds the search for suggestions, and the length of a reason string. */
+    static final int MAX_REPORTED = 5;
+
+    /**
+     * Returns up to five warnings: about categories that no entity has, and about stages that are empty because their
+     * candidates have no geometry. The world is asked only if the resolution leaves a doubt.
+     */
+    public static List<CategoryWarning> in(NeighborhoodDescriptor descriptor, Resolution resolution, WorldModel world)
+            throws WorldUnavailableException {
+        SortedSet<Category> ofEmptyStages = new TreeSet<>();
+        for (int i = 0; i < descriptor.stages().size(); i++) {
+            Stage stage = descriptor.stages().get(i);
+            if (stage.isSpatial()
+                    && !stage.moving()
+                    && resolution.stages().get(i).isEmpty()) {
+                ofEmptyStages.addAll(stage.categories());
+            }
+        }
+        List<CategoryWarning> warnings = new ArrayList<>();
+        for (UnknownCategory unknown : UnknownCategory.in(descriptor, resolution, world)) {
+            warnings.add(new CategoryWarning(unknown.category(), UnknownCategory.warning(List.of(unknown))));
+            ofEmptyStages.remove(unknown.category());
+        }
+        if (!ofEmptyStages.isEmpty()) {
+            world.categoriesWithoutGeometry(ofEmptyStages).stream()
+                    .limit(MAX_REPORTED - warnings.size())
+                    .forEach(category -> warnings.add(new CategoryWarning(
+                            category,
+                            "the entities of the category '" + category + "' have no geometry;"
+                                    + " a stage with \"moving\": true tests where they publish")));
+        }
+        return warnings;
+    }
+
+    /** Joins the warnings into one line, which is empty if there are none. */
+    public static String line(List<CategoryWarning> warnings) {
+        return warnings.stream().map(CategoryWarning::text).collect(Collectors.joining("; "));
+    }
+}
