@@ -109,7 +109,8 @@ final class PostgisView implements WorldView<SQLException> {
 
     private static boolean isAtOneEntity(Stage stage) {
         Locality locality = Locality.of(stage.where());
-        return stage.from().isEmpty()
+        return !stage.moving()
+                && stage.from().isEmpty()
                 && stage.references().size() == 1
                 && stage.references().get(0) instanceof Reference.ToEntity
                 && locality.bounded()
