@@ -1,9 +1,9 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.resolver.world.CategoryWarning;
 import io.hereabouts.resolver.world.Footprint;
 import io.hereabouts.resolver.world.Resolution;
-import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldChange;
 import io.hereabouts.resolver.world.WorldModel;
@@ -149,7 +149,7 @@ final class CollectionResolver {
                             : ", because they are not areas; set 'distance' to use points and lines");
         } else if (members.isEmpty()) {
             warning = ("has no geofences yet. "
-                            + UnknownCategory.warning(UnknownCategory.in(rule.geofences(), resolution, world)))
+                            + CategoryWarning.line(CategoryWarning.in(rule.geofences(), resolution, world)))
                     .strip();
         }
         if (!warning.equals(warnings.put(rule.name(), warning)) && !warning.isEmpty()) {

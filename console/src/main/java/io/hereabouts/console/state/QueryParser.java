@@ -12,8 +12,8 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Decimals;
+import io.hereabouts.resolver.world.CategoryWarning;
 import io.hereabouts.resolver.world.Resolution;
-import io.hereabouts.resolver.world.UnknownCategory;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -55,7 +55,7 @@ public final class QueryParser {
     private final Map<String, String> parameters;
     private final Caller caller;
     private final WorldModel world;
-    private final List<UnknownCategory> unknownCategories = new ArrayList<>();
+    private final List<CategoryWarning> categoryWarnings = new ArrayList<>();
 
     /** @param parameters the decoded values, by names from {@link #PARAMETERS} */
     public QueryParser(Map<String, String> parameters, Caller caller, WorldModel world) {
@@ -94,21 +94,22 @@ public final class QueryParser {
             Resolution resolution = world.resolve(descriptor);
             members = descriptor.takesAnyEntity() ? null : resolution.selected();
             descriptor.movingStage().ifPresent(stage -> areas.add(SearchArea.of(stage, resolution.movingReferences())));
-            unknownCategories.addAll(UnknownCategory.in(descriptor, resolution, world));
+            categoryWarnings.addAll(CategoryWarning.in(descriptor, resolution, world));
         }
         String prefix = parameters.getOrDefault("prefix", "");
         return new StateQuery(
                 new Selection(areas, members, prefix, category, heardSince, filter), origin, after, limit);
     }
 
-    /** Names the categories of the query that no entity of the world has, if the caller may know that. */
+    /** Names the categories of the query that are probably mistakes, if the caller may know that. */
     List<String> warnings(StateQuery query, Page page) throws WorldUnavailableException {
-        List<UnknownCategory> unknown = new ArrayList<>(unknownCategories);
+        List<CategoryWarning> warnings = new ArrayList<>(categoryWarnings);
         Category category = query.selection().category();
         if (category != null && page.matches().isEmpty() && caller.may(Permission.READ_WORLD)) {
-            unknown.addAll(world.unknownCategories(new TreeSet<>(List.of(category))));
+            world.unknownCategories(new TreeSet<>(List.of(category)))
+                    .forEach(unknown -> warnings.add(unknown.warning()));
         }
-        return unknown.isEmpty() ? List.of() : List.of(UnknownCategory.warning(unknown));
+        return warnings.isEmpty() ? List.of() : List.of(CategoryWarning.line(warnings));
     }
 
     private Selection.Filter filter(String expression) {

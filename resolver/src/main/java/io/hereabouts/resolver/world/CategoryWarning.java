@@ -37,7 +37,7 @@ public record CategoryWarning(Category category, String text) {
         }
         List<CategoryWarning> warnings = new ArrayList<>();
         for (UnknownCategory unknown : UnknownCategory.in(descriptor, resolution, world)) {
-            warnings.add(new CategoryWarning(unknown.category(), UnknownCategory.warning(List.of(unknown))));
+            warnings.add(unknown.warning());
             ofEmptyStages.remove(unknown.category());
         }
         if (!ofEmptyStages.isEmpty()) {

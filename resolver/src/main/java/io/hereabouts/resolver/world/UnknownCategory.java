@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
 public record UnknownCategory(Category category, Optional<Category> nearest) {
 
     /** The unknown categories of a resolved descriptor. Asks the world only where the resolution does not tell. */
-    public static List<UnknownCategory> in(NeighborhoodDescriptor descriptor, Resolution resolution, WorldModel world)
+    static List<UnknownCategory> in(NeighborhoodDescriptor descriptor, Resolution resolution, WorldModel world)
             throws WorldUnavailableException {
         SortedSet<Category> doubtful = new TreeSet<>();
         for (int i = 0; i < descriptor.stages().size(); i++) {
@@ -45,14 +44,10 @@ public record UnknownCategory(Category category, Optional<Category> nearest) {
                 .toList();
     }
 
-    /** One line about all of them; empty if there are none. */
-    public static String warning(List<UnknownCategory> unknown) {
-        return unknown.stream()
-                .map(each -> "no entity has the category '" + each.category + "'"
-                        + each.nearest
-                                .map(near -> " (did you mean '" + near + "'?)")
-                                .orElse(""))
-                .collect(Collectors.joining("; "));
+    public CategoryWarning warning() {
+        String suggestion =
+                nearest.map(near -> " (did you mean '" + near + "'?)").orElse("");
+        return new CategoryWarning(category, "no entity has the category '" + category + "'" + suggestion);
     }
 
     private static Optional<Category> nearest(Category unknown, Collection<Category> existing) {
