@@ -271,7 +271,9 @@ class CommandsIT {
         assertThat(report.path("acknowledged").asInt()).isEqualTo(2);
         assertThat(report.path("badLines").path("time").asInt()).isEqualTo(1);
         assertThat(report.path("firstEvent").asText()).isEqualTo("2024-03-01T09:00:00Z");
-        assertThat(replayed.err()).contains(csv + ":3: time 'yesterday'", "--rejects");
+        assertThat(replayed.err())
+                .contains(csv + ":3: time 'yesterday'", "--rejects")
+                .doesNotContain("warning");
 
         CommandResult received = subscriber.result.get();
         assertThat(received.code()).isZero();
@@ -284,6 +286,19 @@ class CommandsIT {
         assertThat(lines.get(0).path("neighborhoodIds").toString()).isEqualTo("[\"near\"]");
         assertThat(lines.get(1).path("payload").asText()).contains("57");
         assertThat(lines).allMatch(line -> line.path("entity").asText().equals("d1"));
+    }
+
+    @Test
+    @Order(42)
+    void shouldWarnOfAReplayWhoseIdsTheWorldDoesNotKnow() throws Exception {
+        Files.writeString(
+                directory.resolve("prefixed.json"),
+                Files.readString(directory.resolve("mapping.json")).replace("\"{id}\"", "\"sensor/{id}\""));
+
+        CommandResult replayed = kafka("replay", path("readings.csv"), "--mapping", path("prefixed.json"));
+
+        assertThat(replayed.code()).isZero();
+        assertThat(replayed.err()).contains("warning: none of the replayed entities", "'sensor/d2'", "'d2'");
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.hereabouts.replay.Replay;
 import io.hereabouts.replay.ReplayConfig;
 import io.hereabouts.replay.ReplayFailedException;
 import io.hereabouts.replay.ReplayReport;
+import io.hereabouts.replay.kafka.EntityCheckingSink;
 import io.hereabouts.replay.kafka.KafkaPublicationSink;
 import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.replay.mqtt.MqttPublicationSink;
@@ -100,6 +101,7 @@ public final class ReplayCommand implements Callable<Integer> {
         try (PublicationSink sink = sink(config.mapping())) {
             ReplayReport report = run(config, sink);
             print(report);
+            warnOfUnknownEntities(sink);
             boolean nothingGood = report.sent() == 0 && report.bad() > 0;
             return nothingGood || report.refusedInAll() > 0 ? 1 : 0;
         } catch (ReplayFailedException e) {
@@ -117,6 +119,12 @@ public final class ReplayCommand implements Callable<Integer> {
     private ReplayReport run(ReplayConfig config, PublicationSink sink) throws ReplayFailedException, InputException {
         try (ReplayProgressBar bar = new ReplayProgressBar(spec.commandLine().getErr())) {
             return Replay.run(config, sink, PaceClock.SYSTEM, bar, new SimpleMeterRegistry());
+        } catch (ReplayFailedException e) {
+            // Users stop a paced replay when nothing arrives, and the warning may tell them why.
+            if (e.getCause() instanceof InterruptedException) {
+                warnOfUnknownEntities(sink);
+            }
+            throw e;
         } catch (InvalidFileException e) {
             throw new InputException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -133,10 +141,11 @@ public final class ReplayCommand implements Callable<Integer> {
             }
             StackSettings settings = options.load();
             Connections.kafka(settings);
-            return KafkaPublicationSink.open(
+            PublicationSink sink = KafkaPublicationSink.open(
                     Settings.kafka(settings),
                     Settings.topics(settings),
                     settings.edge().locateEntities().orElse(List.of()));
+            return new EntityCheckingSink(sink, Settings.kafka(settings), Settings.topics(settings));
         }
         for (String useless : List.of("--kafka", "--set", "--config")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(useless)) {
@@ -166,6 +175,12 @@ public final class ReplayCommand implements Callable<Integer> {
             throw InputException.unreadable("--mapping " + mapping, e);
         } catch (InvalidMappingException e) {
             throw new InputException("--mapping " + mapping + ": " + e.getMessage());
+        }
+    }
+
+    private void warnOfUnknownEntities(PublicationSink sink) {
+        if (sink instanceof EntityCheckingSink checking) {
+            checking.warning().ifPresent(warning -> spec.commandLine().getErr().println("warning: " + warning));
         }
     }
 

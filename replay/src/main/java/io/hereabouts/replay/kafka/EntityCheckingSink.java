@@ -1,0 +1,107 @@
+package io.hereabouts.replay.kafka;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.replay.PublicationSink;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes publications on to another sink, and can then find out whether the world model knows any of their entities. If
+ * it knows none, the mapping probably spells ids differently from the import. Not thread-safe.
+ */
+public final class EntityCheckingSink implements PublicationSink {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EntityCheckingSink.class);
+
+    /** Bounds the memory. Only so many ids of the replay are compared, and so many of the world serve as examples. */
+    private static final int MAX_IDS = 100_000;
+
+    private final PublicationSink sink;
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final Set<String> replayed = new LinkedHashSet<>();
+
+    /** @param sink is closed with this sink */
+    public EntityCheckingSink(PublicationSink sink, KafkaConnection kafka, TopicCatalogue topics) {
+        this.sink = sink;
+        this.kafka = kafka;
+        this.topics = topics;
+    }
+
+    @Override
+    public void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
+        sink.send(entity, publication);
+        if (replayed.size() < MAX_IDS) {
+            replayed.add(entity.value());
+        }
+    }
+
+    @Override
+    public void flush() throws SinkFailedException, InterruptedException {
+        sink.flush();
+    }
+
+    @Override
+    public long acknowledged() {
+        return sink.acknowledged();
+    }
+
+    @Override
+    public Map<String, Long> refused() {
+        return sink.refused();
+    }
+
+    @Override
+    public void close() {
+        sink.close();
+    }
+
+    /**
+     * Returns a warning if the world model has entities, but none of those that were sent so far. Blocks while it reads
+     * the Kafka topic {@code entities}. Empty, too, if that topic cannot be read.
+     */
+    public Optional<String> warning() {
+        if (replayed.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<String> known = new HashSet<>();
+        Set<String> others = new LinkedHashSet<>();
+        try {
+            TopicReader.readAll(kafka, topics.entities(), record -> {
+                String id = new String(record.key(), StandardCharsets.UTF_8);
+                Set<String> ids = replayed.contains(id) ? known : others;
+                if (record.value() == null) {
+                    ids.remove(id);
+                } else if (ids.size() < MAX_IDS) {
+                    ids.add(id);
+                }
+            });
+        } catch (KafkaException e) {
+            // The replay itself has succeeded, and Kafka's ACLs may not allow it to read the world model.
+            LOG.info("Failed to compare the replayed ids with Kafka topic {}: {}", topics.entities(), e.getMessage());
+            return Optional.empty();
+        }
+        if (!known.isEmpty() || others.isEmpty()) {
+            return Optional.empty();
+        }
+        String example = replayed.iterator().next();
+        String ofWorld = others.stream()
+                .filter(id -> id.endsWith(example) || example.endsWith(id) || id.equalsIgnoreCase(example))
+                .findFirst()
+                .orElse(others.iterator().next());
+        return Optional.of("none of the replayed entities is in the world model, so they are in no neighborhood."
+                + " The replay has ids such as '" + example + "', and the world model has ids such as '" + ofWorld
+                + "'; check \"entity\" in the mapping");
+    }
+}
