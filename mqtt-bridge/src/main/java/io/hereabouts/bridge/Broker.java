@@ -103,7 +103,8 @@ public final class Broker {
                 List.of(statuses, named, authorizer));
         named.follow(subscribing);
         authorizer.follow(sessions);
-        this.clients = new ClientReports(loop, sessions.directory(), subscriptions, dispatcher.outboxes(), devices);
+        this.clients = new ClientReports(
+                loop, sessions.directory(), subscriptions, dispatcher.outboxes(), devices, publishing.points());
     }
 
     public SessionService sessions() {

@@ -97,6 +97,8 @@ class AdministrationIT {
                 "0",
                 "topics.partitions",
                 "2",
+                "edge.locate-entities",
+                "*",
                 "security.file",
                 security.toString()));
         EmbeddedStack stack = started.add(
@@ -289,6 +291,27 @@ class AdministrationIT {
         assertThat(as("ann").expect(200, "POST", "explain", question).toString())
                 .contains("read-world")
                 .doesNotContain("in the neighborhood", "size", "offset", "no filter");
+    }
+
+    @Test
+    void shouldExplainByThePointOfAnEntityOnlyToThoseWhoMayReadTheWorld() throws Exception {
+        as("map")
+                .expect(
+                        200,
+                        "PUT",
+                        "entities/lamp",
+                        "{'type':'Feature','categories':['lamp'],'geometry':{'type':'Point','coordinates':[3,4]}}");
+        client(first, "at-lamp", "eve")
+                .connect()
+                .subscribe("cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "geofence", "CIRCLE (3 4, 10)");
+        String question = "{'client':'at-lamp','topic':'cars/1','entity':'lamp'}";
+
+        await().untilAsserted(() -> assertThat(
+                        as("root").expect(200, "POST", "explain", question).toString())
+                .contains("POINT (3 4) is inside its geofence"));
+        assertThat(as("eve").expect(200, "POST", "explain", question).toString())
+                .contains("set edge.locate-entities")
+                .doesNotContain("inside its geofence");
     }
 
     @Test

@@ -426,8 +426,9 @@ class GeofenceIT {
         after.endSession();
     }
 
-    @Test
-    void shouldLocateAPublicationAtItsEntityBeforeItsClient() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"parking", "*"})
+    void shouldLocateAPublicationAtItsEntityBeforeItsClient(String categories) throws Exception {
         PhysicalEntity carPark = new PhysicalEntity(
                 EntityId.of("e"), GeometryCodec.readWkt(PARIS), new TreeSet<>(Set.of(Category.of("parking/open"))));
         try (var producer = new KafkaProducer<byte[], byte[]>(stack.kafka.producer("test"))) {
@@ -438,9 +439,9 @@ class GeofenceIT {
                     .get();
         }
         Edge edge = clients.add(Edge.launch(
-                EdgeConfig.builder(EdgeId.of("locating"), stack.kafka, stack.topics)
+                EdgeConfig.builder(EdgeId.of("locating" + tests), stack.kafka, stack.topics)
                         .listen("127.0.0.1", 0)
-                        .set("edge.locate-entities", "parking")
+                        .set("edge.locate-entities", categories)
                         .build(),
                 new SimpleMeterRegistry()));
         MqttTestClient subscriber = subscriber("s", "geofence", IN_PARIS);

@@ -224,6 +224,10 @@ function geofenceControls() {
         ),
         input('Where publications must be', draft, 'geofence', { type: 'search', placeholder: 'anywhere' }),
         problem('$.geofence'),
+        h(
+            'p.hint',
+            'A geofence tests the location of each publication. For fixed sensors that send none, set edge.locate-entities to their category or *, or use a neighborhood.',
+        ),
     );
 }
 

@@ -11,6 +11,7 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.runtime.kafka.EntityPoints;
 import io.hereabouts.runtime.ops.ClientInfo;
 import io.hereabouts.runtime.ops.SubscriptionInfo;
 import java.nio.ByteBuffer;
@@ -43,9 +44,16 @@ public final class ClientReports {
     private final ClientDirectory sessions;
     private final Subscriptions subscriptions;
     private final Outboxes outboxes;
+    private final EntityPoints points;
 
     public ClientReports(
-            EdgeLoop loop, ClientDirectory sessions, Subscriptions subscriptions, Outboxes outboxes, Devices devices) {
+            EdgeLoop loop,
+            ClientDirectory sessions,
+            Subscriptions subscriptions,
+            Outboxes outboxes,
+            Devices devices,
+            EntityPoints points) {
+        this.points = points;
         this.devices = devices;
         this.loop = loop;
         this.sessions = sessions;
@@ -125,6 +133,12 @@ public final class ClientReports {
         Map<String, String> all = new HashMap<>(publication);
         rule.map(RuleReport::entity).ifPresent(entity -> all.putIfAbsent("entity", entity));
         rule.map(RuleReport::location).ifPresent(location -> all.putIfAbsent("location", location));
+        // The point of an entity is part of the world model, so not every caller may test geofences against it.
+        if (disclosure != Disclosure.OWN) {
+            Optional.ofNullable(all.get("entity"))
+                    .map(points::of)
+                    .ifPresent(point -> all.putIfAbsent("location", point.toString()));
+        }
         return new Diagnosis(
                 inSlices(List.of(session), this::info).get(0),
                 rule.orElse(null),

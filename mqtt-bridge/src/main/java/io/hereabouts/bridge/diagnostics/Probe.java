@@ -68,7 +68,7 @@ record Probe(
         if (constraint.geofence() instanceof Geofence.OfEntity && disclosure == Disclosure.OWN) {
             steps.add(Explanation.Step.unchecked("its geofence", Permission.READ_WORLD));
         } else if (constraint.geofence() != null) {
-            steps.add(covers(constraint.geofence(), table.geofenceOf(subscription)));
+            steps.add(covers(constraint.geofence(), table.geofenceOf(subscription), disclosure));
         }
         if (constraint.moving() != null && disclosure == Disclosure.OWN) {
             steps.add(Explanation.Step.unchecked("its moving stage", Permission.READ_WORLD));
@@ -77,7 +77,7 @@ record Probe(
             steps.add(
                     area == null
                             ? new Explanation.Step(false, "the resolver has not sent the area of its moving stage")
-                            : isIn(area, "moving stage"));
+                            : isIn(area, "moving stage", disclosure));
         }
         if (constraint.detection() != null && disclosure != Disclosure.ALL) {
             steps.add(Explanation.Step.unchecked("its events against earlier fixes", Permission.ADMINISTER));
@@ -132,7 +132,7 @@ record Probe(
                                 : preview.hasEntered() ? "it has already entered" : "it was not inside before"));
     }
 
-    private Explanation.Step covers(Geofence fence, @Nullable Area area) {
+    private Explanation.Step covers(Geofence fence, @Nullable Area area, Disclosure disclosure) {
         if (area == null) {
             return new Explanation.Step(
                     false,
@@ -140,14 +140,27 @@ record Probe(
                             ? of.entity() + " of its geofence is unknown or not an area"
                             : "its geofence is around the client, which has no location");
         }
-        return isIn(area, "geofence");
+        return isIn(area, "geofence", disclosure);
     }
 
-    private Explanation.Step isIn(Area area, String what) {
+    private Explanation.Step isIn(Area area, String what, Disclosure disclosure) {
         if (location == null) {
-            return new Explanation.Step(false, "the publication has no location, and the subscription has a " + what);
+            return new Explanation.Step(
+                    false,
+                    "the publication has no location, and the subscription has a " + what
+                            + adviceOnLocation(disclosure));
         }
         boolean covers = area.covers(location);
         return new Explanation.Step(covers, location + " is " + (covers ? "inside" : "outside") + " its " + what);
+    }
+
+    private String adviceOnLocation(Disclosure disclosure) {
+        if (entity.isEmpty()) {
+            return "";
+        }
+        return "; if " + entity + " is a fixed point in the world model, set edge.locate-entities to its category or *"
+                + (disclosure == Disclosure.OWN
+                        ? " (checking that needs the permission " + Permission.READ_WORLD + ")"
+                        : "");
     }
 }

@@ -26,10 +26,17 @@ public final class EntityPoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityPoints.class);
 
+    /** In the setting, this stands for every category. */
+    private static final Category ALL = Category.of("*");
+
     private final List<Category> categories;
     private final Map<String, Location> points = new ConcurrentHashMap<>();
 
-    /** Knows none until records are {@linkplain #apply applied}. */
+    /**
+     * Knows no point until records are {@linkplain #apply applied}.
+     *
+     * @param categories as in {@code edge.locate-entities}, where {@code *} stands for all categories
+     */
     public EntityPoints(List<Category> categories) {
         this.categories = List.copyOf(categories);
     }
@@ -90,6 +97,6 @@ public final class EntityPoints {
     }
 
     private boolean isWanted(Category category) {
-        return categories.stream().anyMatch(wanted -> wanted.selects(category));
+        return categories.stream().anyMatch(wanted -> wanted.equals(ALL) || wanted.selects(category));
     }
 }

@@ -239,7 +239,7 @@ public interface StackSettings {
         /** For so long after its receipt the location of a client counts; absent: for ever. */
         Optional<Duration> locationMaxAge();
 
-        /** Categories whose point entities give their location to publications about them that have none. */
+        /** Categories whose point entities give their location to publications about them that have none; * for all. */
         Optional<List<Category>> locateEntities();
 
         /** Refuse a PUBLISH whose entity the world model does not know, with 0x83. */
