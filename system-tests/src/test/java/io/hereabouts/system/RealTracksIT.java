@@ -5,12 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.model.entity.Category;
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.replay.Mapping;
 import io.hereabouts.replay.PaceClock;
@@ -27,15 +24,11 @@ import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
-import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -51,20 +44,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.locationtech.jts.geom.util.GeometryFixer;
 
 /** Austin's bus positions, replayed to geofences of its council districts and bus stops, against PostGIS. */
 @Tag("real-data")
@@ -88,9 +75,9 @@ class RealTracksIT {
         Assumptions.assumeTrue(data.isPresent());
         Path austin = data.get().resolve("tracks/austin");
         Path positions = austin.resolve("buses-2017-03-21.csv.gz");
-        List<PhysicalEntity> districts = districts(austin.resolve("council-districts.geojson.gz"));
-        List<String[]> stops = rows(austin.resolve("stops.csv.gz")).subList(0, STOPS);
-        Map<String, List<String>> expected = askPostgis(rows(positions), districts, stops);
+        List<PhysicalEntity> districts = Austin.districts(austin.resolve("council-districts.geojson.gz"));
+        List<String[]> stops = Austin.rows(austin.resolve("stops.csv.gz")).subList(0, STOPS);
+        Map<String, List<String>> expected = askPostgis(Austin.rows(positions), districts, stops);
         int total = expected.values().stream().mapToInt(List::size).sum();
         assertThat(total).isGreaterThan(45_000);
 
@@ -111,7 +98,7 @@ class RealTracksIT {
                         "buses/#",
                         MqttQos.AT_LEAST_ONCE,
                         "geofence",
-                        "CIRCLE (" + lon(stop) + " " + lat(stop) + ", " + METRES + ")",
+                        "CIRCLE (" + Austin.lon(stop) + " " + Austin.lat(stop) + ", " + METRES + ")",
                         "geofence-id",
                         "stop/" + stop[0]);
             }
@@ -138,8 +125,8 @@ class RealTracksIT {
         Optional<Path> data = PublishedData.with("tracks/austin", "bus positions of Austin");
         Assumptions.assumeTrue(data.isPresent());
         Path austin = data.get().resolve("tracks/austin");
-        List<PhysicalEntity> districts = districts(austin.resolve("council-districts.geojson.gz"));
-        List<String[]> positions = rows(austin.resolve("buses-2017-03-21.csv.gz")).stream()
+        List<PhysicalEntity> districts = Austin.districts(austin.resolve("council-districts.geojson.gz"));
+        List<String[]> positions = Austin.rows(austin.resolve("buses-2017-03-21.csv.gz")).stream()
                 .sorted(Comparator.comparing(row -> row[1]))
                 .toList();
         Map<String, List<String>> expected = eventsByPostgis(
@@ -197,29 +184,7 @@ class RealTracksIT {
     }
 
     private CompletableFuture<Void> replayAtQos2(List<String[]> rows, TwoEdges edges) throws Exception {
-        Path file = Files.write(
-                Files.createTempFile(directory, "buses", ".csv"),
-                Stream.concat(
-                                Stream.of(
-                                        "vehicle_id,timestamp,speed,route_id,trip_id,latitude,longitude,trip_headsign"),
-                                rows.stream().map(row -> String.join(",", row)))
-                        .toList());
-        ObjectNode json = (ObjectNode)
-                JSON.readTree(Path.of("../docs/examples/austin-buses.json").toFile());
-        Mapping mapping = Mapping.load(Files.writeString(
-                directory.resolve("mapping.json"), json.put("qos", 2).toString()));
-        return Background.run(() -> {
-            try (KafkaPublicationSink sink = KafkaPublicationSink.open(edges.kafka, edges.topics)) {
-                Replay.run(
-                        ReplayConfig.of(List.of(file), mapping),
-                        sink,
-                        PaceClock.SYSTEM,
-                        ReplayProgress.SILENT,
-                        new SimpleMeterRegistry());
-            } catch (Exception e) {
-                throw new CompletionException(e);
-            }
-        });
+        return Austin.replay(rows, 2, edges.kafka, edges.topics, directory);
     }
 
     private void recordEvents(Mqtt5Publish publish) {
@@ -300,8 +265,8 @@ class RealTracksIT {
                     "ST_Covers(ST_GeomFromText('" + GeometryCodec.writeWkt(each.geometry()) + "', 4326), at)"));
             stops.forEach(each -> conditions.put(
                     "stop/" + each[0],
-                    "ST_DWithin(ST_Point(" + lon(each) + ", " + lat(each) + ", 4326)::geography, at::geography, "
-                            + METRES + ")"));
+                    "ST_DWithin(ST_Point(" + Austin.lon(each) + ", " + Austin.lat(each)
+                            + ", 4326)::geography, at::geography, " + METRES + ")"));
             for (Map.Entry<String, String> fence : conditions.entrySet()) {
                 try (ResultSet found = sql.executeQuery("SELECT name FROM fix WHERE " + fence.getValue())) {
                     while (found.next()) {
@@ -313,38 +278,5 @@ class RealTracksIT {
         }
         inside.values().forEach(Collections::sort);
         return inside;
-    }
-
-    /** From the end, since a name may have a comma. */
-    private static String lon(String[] stop) {
-        return stop[stop.length - 1];
-    }
-
-    private static String lat(String[] stop) {
-        return stop[stop.length - 2];
-    }
-
-    private static List<PhysicalEntity> districts(Path file) throws IOException {
-        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
-            return JSON.readTree(in)
-                    .path("features")
-                    .valueStream()
-                    .map(feature -> new PhysicalEntity(
-                            EntityId.of("district/"
-                                    + feature.at("/properties/council_district").asText()),
-                            GeometryFixer.fix(GeometryCodec.readGeoJson(feature.path("geometry"))),
-                            new TreeSet<>(Set.of(Category.of("district")))))
-                    .toList();
-        }
-    }
-
-    private static List<String[]> rows(Path file) throws IOException {
-        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .skip(1)
-                    .map(line -> line.split(",", -1))
-                    .toList();
-        }
     }
 }

@@ -1,0 +1,231 @@
+package io.hereabouts.system;
+
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tracker in the embedded stack, from a device's PUBLISH to events over MQTT and to the state over HTTP. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class TrackerIT {
+
+    private static final String FILE =
+            """
+            collections:
+              stops: {geofences: {stages: [{categories: [stop]}]}, topic: 'walk/#', distance: 120, %1$s}
+              zones: {geofences: {stages: [{categories: [zone]}]}, topic: 'walk/#', %1$s}
+              depots: {geofences: {stages: [{categories: [depot]}]}, topic: 'fleet/#', distance: 50,
+                       detect: 'enter,exit,dwell', dwell: 2}
+            silence:
+              vans: {topic: 'fleet/#', after: 3}
+            """
+                    .formatted("detect: 'enter,exit,inside,dwell,cross', dwell: 150, hysteresis: 30");
+
+    private final Started started = new Started();
+    private final Random random = new Random(55);
+    private final List<PhysicalEntity> sites = new ArrayList<>();
+    private final TrackerEvents vanEvents = new TrackerEvents();
+    private Path file;
+    private MeterRegistry metrics;
+    private EmbeddedStack stack;
+    private ApiClient api;
+    private MqttTestClient gateway;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        for (int i = 0; i < 8; i++) {
+            double lon = 13.4 + 0.01 * random.nextDouble();
+            double lat = 52.5 + 0.01 * random.nextDouble();
+            sites.add(entity("stop/" + i, "POINT (" + lon + " " + lat + ")"));
+            sites.add(entity(
+                    "zone/" + i,
+                    "POLYGON ((%1$s %2$s, %3$s %2$s, %1$s %4$s, %1$s %2$s))"
+                            .formatted(lon, lat, lon + 0.004, lat - 0.003)));
+        }
+        file = Files.writeString(directory.resolve("tracker.yaml"), FILE);
+        StackSettings settings = Settings.load(
+                Optional.empty(),
+                Map.of(
+                        "data", directory.resolve("data").toString(),
+                        "kafka.port", "0",
+                        "mqtt.port", "0",
+                        "http.port", "0",
+                        "console.port", "0",
+                        "topics.partitions", "2",
+                        "security.reload", "100ms",
+                        "tracker.file", file.toString()),
+                Map.of());
+        ProcessHealth health = EmbeddedStack.health();
+        OpsEndpoint endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
+        metrics = endpoint.metrics();
+        List<PhysicalEntity> world = Stream.concat(sites.stream(), Stream.of(entity("depot/1", "POINT (11.5 48.1)")))
+                .toList();
+        stack = started.add(EmbeddedStack.launch(settings, metrics, world, health, line -> {}));
+        stack.serve(endpoint);
+        stack.startTracker(metrics);
+        api = new ApiClient(stack.startConsole(metrics).url(), "Content-Type", "application/json");
+        gateway = started.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
+
+        // The van parks now, so that its timers run during the other tests.
+        MqttTestClient office = started.add(MqttTestClient.connected(stack.mqttPort(), "office", vanEvents));
+        office.subscribe("$hereabouts/events/depots/+/depot/1", AT_LEAST_ONCE);
+        office.subscribe("$hereabouts/events/vans/#", AT_LEAST_ONCE);
+        gateway.publish("fleet/7", AT_LEAST_ONCE, "{\"fuel\": 40}", "entity", "van/7", "location", "geo:48.1,11.5");
+    }
+
+    @AfterAll
+    void stop() {
+        started.close();
+    }
+
+    private static PhysicalEntity entity(String id, String wkt) {
+        return new PhysicalEntity(
+                EntityId.of(id),
+                GeometryCodec.readWkt(wkt),
+                new TreeSet<>(Set.of(Category.of(id.substring(0, id.indexOf('/'))))));
+    }
+
+    @Test
+    @Order(1)
+    void shouldGiveTheSameEventsAsDetectForRandomWalks() throws Exception {
+        TrackerEvents tracked = new TrackerEvents();
+        MqttTestClient ofCollections = started.add(MqttTestClient.connected(stack.mqttPort(), "collections", tracked));
+        ofCollections.subscribe("$hereabouts/events/stops/#", AT_LEAST_ONCE);
+        ofCollections.subscribe("$hereabouts/events/zones/#", AT_LEAST_ONCE);
+        MqttTestClient detecting = started.add(MqttTestClient.connected(stack.mqttPort(), "detect"));
+        for (PhysicalEntity site : sites) {
+            String wkt = GeometryCodec.writeWkt(site.geometry());
+            String geofence =
+                    wkt.startsWith("POINT") ? wkt.replace("POINT", "CIRCLE").replace(")", ", 120)") : wkt;
+            String properties =
+                    "geofence|%s|geofence-id|%s|detect|enter,exit,inside,dwell,cross|dwell|150|hysteresis|30";
+            detecting.subscribe(
+                    "walk/#",
+                    AT_LEAST_ONCE,
+                    properties.formatted(geofence, site.id()).split("\\|", -1));
+        }
+        detecting.subscribe("end", AT_LEAST_ONCE);
+
+        for (int walker = 0; walker < 6; walker++) {
+            walk("walker/" + walker);
+        }
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> detecting.payloads().stream().filter("end"::equals).count() == 6);
+
+        Map<String, List<String>> detected = new HashMap<>();
+        for (Mqtt5Publish publish : detecting.received()) {
+            for (String event : MqttPackets.propertyValues(publish, "detect")) {
+                detected.computeIfAbsent(MqttPackets.propertyValue(publish, "entity"), absent -> new ArrayList<>())
+                        .add(MqttPackets.propertyValue(publish, "event-time") + " " + event);
+            }
+        }
+        tracked.awaitAtLeast(detected.values().stream().mapToInt(List::size).sum());
+        Map<String, List<String>> ofTracker = tracked.byEntity(event -> String.join(
+                " ",
+                event.path("time").asText(),
+                event.path("event").asText(),
+                event.path("geofence").asText()));
+        assertThat(ofTracker).containsOnlyKeys(detected.keySet());
+        detected.forEach(
+                (walker, events) -> assertThat(ofTracker.get(walker)).containsExactlyInAnyOrderElementsOf(events));
+        assertThat(tracked.all())
+                .extracting(event -> event.path("event").asText())
+                .contains("enter", "exit", "inside", "dwell", "cross");
+    }
+
+    /** Publishes a history, so that no timer runs. Some of its fixes are late, and some are inaccurate. */
+    private void walk(String walker) {
+        List<CompletableFuture<?>> acks = new ArrayList<>();
+        long time = 1_700_000_000_000L;
+        double lon = 13.405;
+        double lat = 52.505;
+        for (int step = 0; step < 150; step++) {
+            double stride = random.nextInt(4) == 0 ? 0.004 : 0.0004;
+            lon += stride * random.nextGaussian() + (13.405 - lon) / 8;
+            lat += stride * random.nextGaussian() + (52.505 - lat) / 8;
+            time += 1_000L * (random.nextInt(10) == 0 ? 400 : 1 + random.nextInt(90));
+            String location = "geo:%.7f,%.7f;u=%d".formatted(lat, lon, random.nextInt(8) == 0 ? 200 : 5);
+            String dated = Timestamps.format(random.nextInt(12) == 0 ? time - 200_000 : time);
+            acks.add(gateway.publishAsync(MqttPackets.message(
+                    "walk/gps", AT_LEAST_ONCE, "{}", "entity", walker, "location", location, "event-time", dated)));
+        }
+        acks.forEach(CompletableFuture::join);
+        gateway.publish("end", AT_LEAST_ONCE, "end", "entity", walker);
+    }
+
+    @Test
+    @Order(2)
+    void shouldKeepTheLastGoodFileWhenABadOneIsSaved() throws Exception {
+        Files.writeString(file, FILE.replace("after: 3", "after: soon"));
+
+        await().until(() -> metrics.counter("hereabouts.tracker.reloads", "outcome", "refused")
+                        .count()
+                > 0);
+    }
+
+    @Test
+    @Order(3)
+    void shouldReportAVanThatParksSleepsAndLeaves() throws Exception {
+        vanEvents.awaitAtLeast(3);
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            JsonNode van = api.expect(200, "GET", "state/van%2F7", "");
+            assertThat(van.toString()).contains("[11.5,48.1]", "depot/1", "\"vans\"", "fuel");
+        });
+
+        gateway.publish("fleet/7", AT_LEAST_ONCE, "{}", "entity", "van/7", "location", "geo:48.2,11.5");
+
+        vanEvents.awaitAtLeast(5);
+        assertThat(vanEvents.byEntity(event -> event.path("event").asText()).get("van/7"))
+                .startsWith("enter", "dwell", "silent", "resumed", "exit");
+    }
+
+    @Test
+    @Order(4)
+    void shouldForgetAnEntity() throws Exception {
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 200);
+
+        assertThat(api.send("DELETE", "state/walker%2F0", "").statusCode()).isBetween(200, 204);
+
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 404);
+    }
+}

@@ -1,0 +1,194 @@
+package io.hereabouts.tracker;
+
+import static io.hereabouts.tracker.TrackerDriver.payload;
+import static io.hereabouts.tracker.TrackerDriver.site;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StateGeofence;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CollectionEventsTest {
+
+    private static final String FILE =
+            """
+            collections:
+              customers:
+                geofences: {stages: [{categories: [site]}]}
+                distance: 50
+                topic: 'fleet/#'
+                detect: enter,exit,cross
+                properties: [tier]
+            """;
+
+    private TrackerDriver tracker;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        tracker = new TrackerDriver(directory);
+        tracker.useFile(FILE);
+        tracker.addSite("site/12", "POINT (13.4 52.5)");
+    }
+
+    @AfterEach
+    void stop() {
+        tracker.close();
+    }
+
+    private void drive(double lon, double lat) {
+        tracker.pass(Duration.ofMinutes(1));
+        tracker.publish("van/7", tracker.fix(lon, lat));
+    }
+
+    @Test
+    void shouldPublishEventsThatNameTheSiteAndNeverExpire() throws Exception {
+        drive(13.41, 52.5);
+        drive(13.4, 52.5);
+        assertThat(requireNonNull(tracker.states().get("van/7")).getGeofences())
+                .containsExactly(new StateGeofence("customers", "site/12", tracker.now() - 1_000));
+        tracker.publish("van/7", tracker.fix(13.41, 52.5).setMessageExpiryInterval(1L));
+
+        List<Publication> events = tracker.events();
+        assertThat(events)
+                .extracting(Publication::getTopic)
+                .containsExactly(
+                        "$hereabouts/events/customers/enter/site/12", "$hereabouts/events/customers/exit/site/12");
+        Publication exit = events.get(1);
+        assertThat(payload(exit).toString().replace('"', '\''))
+                .isEqualTo("{'event':'exit','entity':'van/7','geofence':'site/12','collection':'customers',"
+                        + "'time':'2026-05-04T10:02:01Z','since':'2026-05-04T10:02:00Z','location':[13.41,52.5],"
+                        + "'properties':{'tier':'gold'}}");
+        assertThat(exit.getQos()).isEqualTo(1);
+        assertThat(exit.getMessageExpiryInterval()).isNull();
+        assertThat(exit.getLocation().getLon()).isEqualTo(13.41);
+        assertThat(exit.getPublicationId())
+                .hasSize(32)
+                .isNotEqualTo(events.get(0).getPublicationId());
+        assertThat(payload(events.get(0)).has("initial")).isFalse();
+    }
+
+    @Test
+    void shouldMarkAnEnterWithoutAnEarlierFixOutsideAsInitial() throws Exception {
+        drive(13.4, 52.5);
+        tracker.addSite("site/13", "POINT (13.4 52.5001)");
+        drive(13.4, 52.5);
+
+        List<Publication> events = tracker.events();
+        assertThat(events).hasSize(2);
+        for (Publication enter : events) {
+            assertThat(payload(enter).path("initial").asBoolean()).isTrue();
+        }
+    }
+
+    @Test
+    void shouldReportExitsFirstThenCrossingsThenEnters() throws Exception {
+        tracker.addSite("site/line", "LINESTRING (13.41 52.4, 13.41 52.6)");
+        tracker.addSite("site/1 + #2 %", "POLYGON ((13.42 52.4, 13.43 52.4, 13.43 52.6, 13.42 52.6, 13.42 52.4))");
+        drive(13.4, 52.5);
+        tracker.events();
+
+        drive(13.4195, 52.5);
+
+        assertThat(tracker.eventTopics())
+                .containsExactly(
+                        "customers/exit/site/12", "customers/cross/site/line", "customers/enter/site/1 %2B %232 %25");
+    }
+
+    @Test
+    void shouldCountOnlyFixesOnTheTopicFilterThatAreNotLate() throws Exception {
+        drive(13.41, 52.5);
+        tracker.publish("van/7", tracker.fix(13.4, 52.5).setTopic("private/gps"));
+        tracker.publish("van/7", tracker.fix(13.4, 52.5).setEventTime(tracker.now() - 1));
+
+        assertThat(tracker.events()).isEmpty();
+    }
+
+    @Test
+    void shouldOmitPointsWithoutADistance() throws Exception {
+        tracker.addSite("site/area", "POLYGON ((13 52, 14 52, 14 53, 13 53, 13 52))");
+        tracker.useFile("collections: {areas: {geofences: {stages: [{categories: [site]}]}}}");
+
+        drive(13.4, 52.5);
+
+        assertThat(tracker.eventTopics()).containsExactly("areas/enter/site/area");
+    }
+
+    @Test
+    void shouldExitSleepingVehiclesFromASiteThatIsDeleted() throws Exception {
+        int vans = 1_200;
+        IntStream.range(0, vans).forEach(van -> tracker.publish("van/" + van, tracker.fix(13.4, 52.5)));
+        tracker.pass(Duration.ofMinutes(1));
+        tracker.events();
+
+        tracker.change(ChangeSet.delete(List.of(EntityId.of("site/12"))));
+        IntStream.range(0, 3).forEach(page -> tracker.pass(Duration.ofSeconds(1)));
+
+        List<Publication> events = tracker.events();
+        assertThat(events).hasSize(vans);
+        assertThat(payload(events.get(0)).toString())
+                .contains("\"event\":\"exit\"", "\"reason\":\"removed\"", "\"tier\":\"gold\"");
+        assertThat(tracker.states().values()).allMatch(van -> van.getGeofences().isEmpty());
+    }
+
+    @Test
+    void shouldExitWhenTheCollectionIsRemovedFromTheFile() throws Exception {
+        drive(13.4, 52.5);
+        tracker.useFile("collections: {}");
+        drive(13.4, 52.5);
+
+        assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12", "customers/exit/site/12");
+    }
+
+    @Test
+    void shouldFollowThePropertiesOfItsMembers() throws Exception {
+        tracker.useFile(FILE.replace("[site]", "[site], filter: \"properties.tier == 'gold'\""));
+        drive(13.4, 52.5);
+        tracker.change(ChangeSet.upsert(List.of(site("site/12", "POINT (13.4 52.5)", Map.of("tier", "tin")))));
+        drive(13.4, 52.5);
+
+        assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12", "customers/exit/site/12");
+    }
+
+    @Test
+    void shouldKeepItsLastMembersWhileItCannotBeResolved() throws Exception {
+        String zone = "POLYGON ((13 52, 14 52, 14 53, 13 53, 13 52))";
+        tracker.addSite("zone/1", zone);
+        tracker.useFile(FILE.replace("[site]", "[site], references: [zone/1]"));
+        drive(13.4, 52.5);
+
+        tracker.change(ChangeSet.delete(List.of(EntityId.of("zone/1"))));
+        assertThat(tracker.collections.isStale("customers")).isTrue();
+        drive(13.4, 52.5);
+        assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12");
+        drive(13.41, 52.5);
+        assertThat(tracker.eventTopics()).containsExactly("customers/exit/site/12");
+
+        tracker.addSite("zone/1", zone);
+        assertThat(tracker.collections.isStale("customers")).isFalse();
+    }
+
+    @Test
+    void shouldRefuseAFixWhoseStateWouldBeTooLargeForKafka() throws Exception {
+        Map<String, String> large = Map.of("tier", "x".repeat(16_000));
+        tracker.change(ChangeSet.upsert(IntStream.range(0, 60)
+                .mapToObj(i -> site("site/x" + i, "POINT (1 1)", large))
+                .toList()));
+
+        drive(1, 1);
+        drive(13.4, 52.5);
+
+        assertThat(tracker.deadLetterReasons()).containsExactly("too-large");
+        assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12");
+    }
+}
