@@ -165,7 +165,7 @@ final class ConnectBenchmark extends Benchmark {
         final LongAdder received = new LongAdder();
 
         @Override
-        public void received(ByteBuffer topic, ByteBuffer payload, long nanos) {
+        public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
             received.increment();
         }
 

@@ -60,7 +60,7 @@ final class Crowd implements AutoCloseable {
     Crowd(MqttAddress broker, int size) throws IOException {
         this(broker, size, new LoadClient.Listener() {
             @Override
-            public void received(ByteBuffer topic, ByteBuffer payload, long nanos) {}
+            public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {}
 
             @Override
             public void answered(boolean accepted) {}

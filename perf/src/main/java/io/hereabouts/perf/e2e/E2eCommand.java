@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             SubscribeBenchmark.class,
             GeofencesBenchmark.class,
             EventsBenchmark.class,
+            TrackerBenchmark.class,
             BacklogBenchmark.class,
             ConnectBenchmark.class,
             ConnectionsBenchmark.class,

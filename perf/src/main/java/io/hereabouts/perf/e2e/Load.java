@@ -475,7 +475,7 @@ final class Load implements AutoCloseable {
         }
 
         @Override
-        public void received(ByteBuffer topic, ByteBuffer payload, long nanos) {
+        public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
             Round round = current;
             int entity = entity(topic);
             Subscriber whose = plan.subscribers().get(subscriber);

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +29,8 @@ final class LoadClient {
     private static final int PUBLISH = 3;
     private static final int PUBACK = 4;
     private static final int SUBACK = 9;
+    private static final byte RECEIVE_MAXIMUM = 0x21;
+    private static final byte USER_PROPERTY = 0x26;
     static final int FIRST_FAILURE_CODE = 0x80;
     private static final int MAX_PACKET_ID = 65_535;
     private static final int SMALL_PACKET_BYTES = 256;
@@ -35,7 +39,7 @@ final class LoadClient {
 
     /** Gets what arrives, on the thread that reads. The buffers are valid during the call only. */
     interface Listener {
-        void received(ByteBuffer topic, ByteBuffer payload, long nanos);
+        void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos);
 
         void answered(boolean accepted);
     }
@@ -154,8 +158,8 @@ final class LoadClient {
                 if ((firstByte & 0x06) != 0) {
                     acknowledgements.puback(channel, packet.getShort());
                 }
-                take(packet, variableByteInteger(packet));
-                listener.received(topic, packet, now);
+                ByteBuffer properties = take(packet, variableByteInteger(packet));
+                listener.received(topic, properties, packet, now);
             }
             case PUBACK -> {
                 unanswered.decrementAndGet();
@@ -179,7 +183,8 @@ final class LoadClient {
         }
     }
 
-    private static void await(String request, Future<Integer> answer) throws IOException, InterruptedException {
+    /** Waits for a CONNACK or SUBACK, and throws if its reason code is a refusal. */
+    static void await(String request, Future<Integer> answer) throws IOException, InterruptedException {
         int code;
         try {
             code = answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -195,21 +200,47 @@ final class LoadClient {
     private static int receiveMaximum(ByteBuffer packet) {
         ByteBuffer properties = take(packet, variableByteInteger(packet));
         while (properties.hasRemaining()) {
-            switch (properties.get()) {
-                case 0x21 -> {
-                    return properties.getChar();
-                }
-                case 0x24, 0x25, 0x28, 0x29, 0x2A -> take(properties, 1);
-                case 0x13, 0x22 -> take(properties, 2);
-                case 0x11, 0x27 -> take(properties, 4);
-                case 0x26 -> {
-                    take(properties, properties.getChar());
-                    take(properties, properties.getChar());
-                }
-                default -> take(properties, properties.getChar());
+            byte identifier = properties.get();
+            if (identifier == RECEIVE_MAXIMUM) {
+                return properties.getChar();
             }
+            skipValue(identifier, properties);
         }
         return MAX_PACKET_ID;
+    }
+
+    /** Returns the values of the user properties with this name, and consumes the properties of a PUBLISH. */
+    static List<String> userProperties(ByteBuffer properties, String name) {
+        List<String> values = new ArrayList<>();
+        while (properties.hasRemaining()) {
+            byte identifier = properties.get();
+            if (identifier != USER_PROPERTY) {
+                skipValue(identifier, properties);
+            } else if (string(properties).equals(name)) {
+                values.add(string(properties));
+            } else {
+                take(properties, properties.getChar());
+            }
+        }
+        return values;
+    }
+
+    /** Skips the value of a property of a CONNACK, or of a PUBLISH without Subscription Identifier. */
+    private static void skipValue(byte identifier, ByteBuffer properties) {
+        switch (identifier) {
+            case 0x01, 0x24, 0x25, 0x28, 0x29, 0x2A -> take(properties, 1);
+            case 0x13, 0x22, 0x23 -> take(properties, 2);
+            case 0x02, 0x11, 0x27 -> take(properties, 4);
+            case USER_PROPERTY -> {
+                take(properties, properties.getChar());
+                take(properties, properties.getChar());
+            }
+            default -> take(properties, properties.getChar());
+        }
+    }
+
+    private static String string(ByteBuffer from) {
+        return StandardCharsets.UTF_8.decode(take(from, from.getChar())).toString();
     }
 
     /** The next bytes, which {@code from} skips. */

@@ -91,7 +91,7 @@ class LoadClientTest implements LoadClient.Listener {
     }
 
     @Override
-    public void received(ByteBuffer topic, ByteBuffer payload, long nanos) {
+    public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
         events.add(UTF_8.decode(topic) + " " + UTF_8.decode(payload));
     }
 

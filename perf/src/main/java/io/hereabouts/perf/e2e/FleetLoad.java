@@ -1,0 +1,246 @@
+package io.hereabouts.perf.e2e;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Publishes the fixes of a {@link Fleet} at QoS 1, one vehicle after the other, and checks everything that one
+ * subscriber receives. A fix is complete when it is acknowledged and all that it should cause has arrived. The calling
+ * thread publishes.
+ */
+final class FleetLoad implements AutoCloseable {
+
+    /** What the subscriber asks for. */
+    enum Mode {
+        /** Enter and exit events, by one subscription with {@code detect} for each site. */
+        DETECT,
+        /** The tracker's events of the collection that has the name of the load. */
+        COLLECTION,
+        /** Every fix, by a plain subscription. */
+        FIXES
+    }
+
+    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+    private static final int PUBLISHERS = 8;
+    private static final int PIPELINED_SUBSCRIBES = 100;
+    private static final int WRITE_BYTES = 1 << 16;
+    private static final byte[] PAYLOAD = {'x'};
+    private static final Pattern ENTITY = Pattern.compile("\"entity\":\"([^\"]+)\"");
+
+    /** Stands for the delivery of the fix itself, in {@link Mode#FIXES}. */
+    private static final Fleet.Event DELIVERY = new Fleet.Event(-1, false);
+
+    private record Awaited(long fix, Fleet.Event event) {}
+
+    private final String name;
+    private final Mode mode;
+    private final Fleet fleet;
+    private final LoadClients clients;
+    private final List<LoadClient> publishers = new ArrayList<>();
+    private final List<PacketWriter> writers = new ArrayList<>();
+
+    /** By publisher, the numbers of its fixes without a PUBACK, oldest first. */
+    private final List<Queue<Long>> unacknowledged = queues(PUBLISHERS);
+
+    private final List<Queue<Awaited>> awaitedByVehicle;
+
+    /** By fix number modulo the window, how many PUBACKs and events are still to come. */
+    private final AtomicIntegerArray outstanding;
+
+    private final LongAdder unexpected = new LongAdder();
+    private final LongAdder refused = new LongAdder();
+    private long sent;
+    private long oldestIncomplete;
+
+    /**
+     * @param name the first level of the topic names and entity ids, as in {@code name/7}
+     * @param window how many fixes may be sent from the oldest incomplete fix on
+     */
+    FleetLoad(MqttAddress edge, String name, Mode mode, Fleet fleet, int window) throws IOException {
+        this.name = name;
+        this.mode = mode;
+        this.fleet = fleet;
+        this.awaitedByVehicle = queues(fleet.vehicles());
+        this.outstanding = new AtomicIntegerArray(window);
+        this.clients = LoadClients.of(edge);
+    }
+
+    private static <T> List<Queue<T>> queues(int count) {
+        return Stream.<Queue<T>>generate(ConcurrentLinkedQueue::new)
+                .limit(count)
+                .toList();
+    }
+
+    /** Connects the publishers and the subscriber, and subscribes. */
+    void connect() throws IOException, InterruptedException {
+        for (int number = 0; number < PUBLISHERS; number++) {
+            publishers.add(clients.connect(name + "-publisher-" + number, 0, new Listener(number)));
+            writers.add(new PacketWriter(WRITE_BYTES));
+        }
+        LoadClient subscriber = clients.connect(name + "-subscriber", 0, new Listener(-1));
+        switch (mode) {
+            case DETECT -> subscribeToSites(subscriber);
+            case COLLECTION -> subscriber.subscribe(TrackerTopics.EVENTS + name + "/#", 1);
+            case FIXES -> subscriber.subscribe(name + "/#", 1);
+        }
+    }
+
+    private void subscribeToSites(LoadClient subscriber) throws IOException, InterruptedException {
+        int sites = fleet.sites().size();
+        for (int first = 0; first < sites; first += PIPELINED_SUBSCRIBES) {
+            List<Future<Integer>> subacks = new ArrayList<>();
+            for (int site = first; site < Math.min(sites, first + PIPELINED_SUBSCRIBES); site++) {
+                String[] properties = {
+                    NAMES.geofence(),
+                    GeofenceCodec.write(new Circle(fleet.sites().get(site), Fleet.RADIUS_METRES)),
+                    NAMES.geofenceId(),
+                    "site/" + site,
+                    NAMES.detect(),
+                    "enter,exit",
+                    NAMES.hysteresis(),
+                    "0"
+                };
+                subacks.add(subscriber.subscribeAsync(name + "/#", 1, properties));
+            }
+            for (var suback : subacks) {
+                LoadClient.await("SUBSCRIBE to a geofence", suback);
+            }
+        }
+    }
+
+    /**
+     * Publishes as fast as the window allows, and then waits until every fix is complete.
+     *
+     * @return the number of fixes
+     * @throws IOException if a connection ends, or a fix stays incomplete for 30 s
+     */
+    long publishFor(Duration duration) throws IOException, InterruptedException {
+        long first = sent;
+        int window = outstanding.length();
+        for (long end = System.nanoTime() + duration.toNanos(); System.nanoTime() - end < 0; sent++) {
+            int vehicle = (int) (sent % fleet.vehicles());
+            LoadClient publisher = publishers.get(vehicle % PUBLISHERS);
+            if (inFlight() >= window || !publisher.mayPublish()) {
+                // Refilling the window in batches saves system calls.
+                await(() -> inFlight() < window - window / 8 && publisher.mayPublish());
+            }
+            publish(vehicle, sent / fleet.vehicles());
+        }
+        await(() -> inFlight() == 0);
+        return sent - first;
+    }
+
+    private void publish(int vehicle, long fixOfVehicle) throws IOException {
+        List<Fleet.Event> events = mode == Mode.FIXES ? List.of(DELIVERY) : fleet.events(vehicle, fixOfVehicle);
+        int publisher = vehicle % PUBLISHERS;
+        outstanding.set(slot(sent), 1 + events.size());
+        events.forEach(event -> awaitedByVehicle.get(vehicle).add(new Awaited(sent, event)));
+        unacknowledged.get(publisher).add(sent);
+        String id = name + "/" + vehicle;
+        String location = fleet.waypoint(vehicle, fixOfVehicle).location().toString();
+        byte[] properties = PacketWriter.userProperties(NAMES.entity(), id, NAMES.location(), location);
+        publishers.get(publisher).publish(writers.get(publisher), 1, PacketWriter.string(id), properties, PAYLOAD);
+    }
+
+    private int slot(long fix) {
+        return (int) (fix % outstanding.length());
+    }
+
+    private long inFlight() {
+        while (oldestIncomplete < sent && outstanding.get(slot(oldestIncomplete)) == 0) {
+            oldestIncomplete++;
+        }
+        return sent - oldestIncomplete;
+    }
+
+    private void await(BooleanSupplier condition) throws IOException, InterruptedException {
+        for (PacketWriter writer : writers) {
+            writer.flush();
+        }
+        if (!clients.await(condition)) {
+            throw new IOException(name + ": timed out waiting for the PUBACK or an event of fix " + oldestIncomplete
+                    + ", after " + unexpected.sum() + " unexpected messages");
+        }
+    }
+
+    /** Adds the invariants of all fixes so far. A missing event is none of them, because it ends the run. */
+    void invariants(Result.Builder result) {
+        result.invariant(name + ": refused fixes", 0, refused.sum())
+                .invariant(name + ": unexpected events or deliveries", 0, unexpected.sum());
+    }
+
+    private final class Listener implements LoadClient.Listener {
+        private final int publisher;
+
+        /** @param publisher its number; -1 for the subscriber */
+        Listener(int publisher) {
+            this.publisher = publisher;
+        }
+
+        @Override
+        public void answered(boolean accepted) {
+            refused.add(accepted ? 0 : 1);
+            outstanding.decrementAndGet(slot(unacknowledged.get(publisher).remove()));
+        }
+
+        @Override
+        public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
+            String topicName = UTF_8.decode(topic).toString();
+            switch (mode) {
+                case FIXES -> arrived(topicName, DELIVERY);
+                case DETECT ->
+                    LoadClient.userProperties(properties, NAMES.detect())
+                            .forEach(event ->
+                                    arrived(topicName, new Fleet.Event(lastNumber(event), event.startsWith("exit"))));
+                case COLLECTION -> {
+                    Matcher entity = ENTITY.matcher(UTF_8.decode(payload));
+                    if (!entity.find()) {
+                        throw new IllegalStateException("the event on " + topicName + " names no entity");
+                    }
+                    arrived(entity.group(1), new Fleet.Event(lastNumber(topicName), topicName.contains("/exit/")));
+                }
+            }
+        }
+    }
+
+    private void arrived(String vehicle, Fleet.Event event) {
+        for (var each = awaitedByVehicle.get(lastNumber(vehicle)).iterator(); each.hasNext(); ) {
+            Awaited awaited = each.next();
+            if (awaited.event().equals(event)) {
+                each.remove();
+                outstanding.decrementAndGet(slot(awaited.fix()));
+                return;
+            }
+        }
+        unexpected.increment();
+    }
+
+    private static int lastNumber(String path) {
+        return Integer.parseInt(path.substring(path.lastIndexOf('/') + 1));
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+    }
+}

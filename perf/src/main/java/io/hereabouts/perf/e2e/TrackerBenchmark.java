@@ -1,0 +1,287 @@
+package io.hereabouts.perf.e2e;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import io.hereabouts.launcher.Wiring;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.perf.e2e.FleetLoad.Mode;
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.MqttClients;
+import io.hereabouts.perf.harness.Progress;
+import io.hereabouts.perf.harness.Range;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.TempDirectory;
+import io.hereabouts.runtime.kafka.GroupLag;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.GeometryFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Compares a geofence collection with {@code detect} subscriptions and with a larger collection, and measures what the
+ * tracker costs other deliveries. Three stacks take turns, so that each ratio comes from neighboring rounds: one without
+ * a tracker, and one for each size of the collection.
+ */
+@Command(
+        name = "tracker",
+        description = {
+            "Measures fixes per second with a geofence collection, and deliveries per second beside the tracker.",
+            "The baselines are the same geofences by detect, a smaller collection, and a stack without tracker."
+        })
+final class TrackerBenchmark extends Benchmark {
+
+    private static final GeometryFactory GEOMETRIES = new GeometryFactory();
+    private static final Duration TRACKER_TIMEOUT = Duration.ofMinutes(2);
+    private static final long LAG_POLL_MILLIS = 20;
+
+    /** The last site of the world, far from all others. An event for it shows that the collection is complete. */
+    private static final Location LAST_SITE = new Location(10, 10);
+
+    private static final String AT_LAST_SITE =
+            """
+            {"stages": [{"references": ["site/last"], "categories": ["site"], "where": {"relation": "intersects"}}]}""";
+
+    private static final String COLLECTION =
+            """
+              %s:
+                geofences: {stages: [{categories: [site]}]}
+                distance: %d
+                topic: '%1$s/#'
+                detect: enter,exit
+                hysteresis: 0
+            """;
+
+    @Option(names = "--vehicles", description = "vehicles that send fixes in turn")
+    @Range(max = 100_000)
+    private int vehicles = 10_000;
+
+    @Option(names = "--sites", description = "geofences of the collection, and subscriptions with detect")
+    @Range(max = 100_000)
+    private int sites = 10_000;
+
+    @Option(names = "--many-sites", description = "geofences of the large collection")
+    @Range(max = 900_000)
+    private int manySites = 500_000;
+
+    @Option(names = "--window", description = "fixes in flight")
+    @Range(max = 1_000_000)
+    private int window = 8_000;
+
+    @Option(names = "--seconds", description = "duration of a round")
+    @Range(max = 3_600)
+    private int seconds = 6;
+
+    @Option(names = "--warm-up", description = "seconds at full speed for each stack before the first round")
+    @Range(min = 0, max = 3_600)
+    private int warmUp = 60;
+
+    @Option(names = "--rounds", description = "rounds of each candidate")
+    @Range(max = 100)
+    private int rounds = 3;
+
+    /** A round of one candidate; returns the rate per second. */
+    private interface Run {
+        double during(Duration duration) throws IOException, MeasurementException, InterruptedException;
+    }
+
+    /** @param loadsOfStack how many candidates share the stack, and so its warm-up time */
+    private record Candidate(String name, int loadsOfStack, Run run, List<Double> rates) {
+        Candidate(String name, int loadsOfStack, Run run) {
+            this(name, loadsOfStack, run, new ArrayList<>());
+        }
+
+        Measurement measurement() {
+            return new Measurement(name, "/s", rates);
+        }
+    }
+
+    private final Started started = new Started();
+    private final List<FleetLoad> loads = new ArrayList<>();
+
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        try (started) {
+            Fleet fleet = new Fleet(sites, vehicles, seed);
+            Fleet largeFleet = new Fleet(manySites, vehicles, seed);
+            StackFixture untracked = started.add(StackFixture.open(new StackOptions(), progress));
+            // The deliveries have a collection of their own, so the tracker has its full work with each of those fixes.
+            TrackedStack small = new TrackedStack(fleet, "collection", "tracked");
+            TrackedStack large = new TrackedStack(largeFleet, "large");
+
+            Candidate detect =
+                    new Candidate("fixes, detect", 2, delivering(load(untracked, "detect", Mode.DETECT, fleet), null));
+            Candidate collection = new Candidate(
+                    "fixes, collection", 2, tracking(load(small.fixture, "collection", Mode.COLLECTION, fleet), small));
+            Candidate many = new Candidate(
+                    "fixes, large collection",
+                    1,
+                    tracking(load(large.fixture, "large", Mode.COLLECTION, largeFleet), large));
+            Candidate without = new Candidate(
+                    "deliveries without tracker", 2, delivering(load(untracked, "untracked", Mode.FIXES, fleet), null));
+            Candidate with = new Candidate(
+                    "deliveries with tracker", 2, delivering(load(small.fixture, "tracked", Mode.FIXES, fleet), small));
+            List<Candidate> candidates = List.of(detect, collection, many, without, with);
+            takeTurns(candidates);
+
+            candidates.forEach(each -> result.figure(each.measurement()));
+            loads.forEach(load -> load.invariants(result));
+            Figures figures = new Figures(result, progress);
+            figures.atLeast(0.8, "fixes, collection ÷ detect", collection.measurement(), detect.measurement());
+            figures.atLeast(0.5, "fixes, large collection ÷ collection", many.measurement(), collection.measurement());
+            figures.atLeast(0.7, "deliveries, with ÷ without tracker", with.measurement(), without.measurement());
+            result.note("aims: collection ÷ detect 2, large collection ÷ collection 0.9, with ÷ without tracker 0.9");
+        } catch (IOException | InvalidSettingsException e) {
+            throw new MeasurementException("cannot run the fleet", e);
+        }
+    }
+
+    private FleetLoad load(StackFixture stack, String name, Mode mode, Fleet fleet)
+            throws IOException, InterruptedException {
+        progress.line("connecting and subscribing: " + name);
+        FleetLoad load = started.add(new FleetLoad(stack.edge(), name, mode, fleet, window));
+        load.connect();
+        loads.add(load);
+        return load;
+    }
+
+    /** Counts a fix when the tracker has committed it, and its events have arrived. */
+    private static Run tracking(FleetLoad load, TrackedStack stack) {
+        return duration -> {
+            long begin = System.nanoTime();
+            long fixes = load.publishFor(duration);
+            stack.awaitTracker();
+            return fixes * 1e9 / (System.nanoTime() - begin);
+        };
+    }
+
+    /** Counts a fix when the edge has delivered it or its events. A tracker catches up before the next round begins. */
+    private static Run delivering(FleetLoad load, @Nullable TrackedStack stack) {
+        return duration -> {
+            long begin = System.nanoTime();
+            double rate = load.publishFor(duration) * 1e9 / (System.nanoTime() - begin);
+            if (stack != null) {
+                stack.awaitTracker();
+            }
+            return rate;
+        };
+    }
+
+    private void takeTurns(List<Candidate> candidates) throws IOException, MeasurementException, InterruptedException {
+        for (int round = warmUp > 0 ? 0 : 1; round <= rounds; round++) {
+            for (Candidate each : candidates) {
+                double rate = each.run.during(
+                        round == 0
+                                ? Duration.ofSeconds(warmUp).dividedBy(each.loadsOfStack)
+                                : Duration.ofSeconds(seconds));
+                progress.line(Progress.round(round, rounds) + ", " + each.name + ": " + Math.round(rate) + "/s");
+                if (round > 0) {
+                    each.rates.add(rate);
+                }
+            }
+        }
+    }
+
+    /** A stack with a tracker in the same process, as {@code up} runs it. */
+    private final class TrackedStack {
+        private final StackFixture fixture;
+        private final Wiring wiring;
+        private final Admin admin;
+
+        /** Returns when each collection has all sites of the fleet. */
+        TrackedStack(Fleet fleet, String... collections)
+                throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
+            Path file = started.add(TempDirectory.create()).path().resolve("tracker.yaml");
+            Files.writeString(
+                    file,
+                    Stream.of(collections)
+                            .map(name -> COLLECTION.formatted(name, Fleet.RADIUS_METRES))
+                            .collect(Collectors.joining("", "collections:\n", "")));
+            fixture =
+                    started.add(StackFixture.open(StackOptions.of(Map.of("tracker.file", file.toString())), progress));
+            wiring = fixture.wiring();
+            admin = started.add(Admin.create(wiring.kafka().base("hereabouts-perf")));
+            progress.line("importing " + fleet.sites().size() + " sites");
+            List<PhysicalEntity> world = new ArrayList<>();
+            fleet.sites().forEach(centre -> world.add(site("site/" + world.size(), centre)));
+            world.add(site("site/last", LAST_SITE));
+            started.add(TemporaryEntities.add(fixture, "site", world, AT_LAST_SITE));
+            for (String collection : collections) {
+                awaitLastSite(collection);
+            }
+        }
+
+        private void awaitLastSite(String collection) throws MeasurementException, InterruptedException {
+            UserPropertyNames names = UserPropertyNames.DEFAULT;
+            CountDownLatch entered = new CountDownLatch(1);
+            long end = System.nanoTime() + TRACKER_TIMEOUT.toNanos();
+            try (MqttTestClient probe = MqttClients.connect(fixture.edge(), "probe", event -> entered.countDown())) {
+                MqttClients.subscribe(probe, TrackerTopics.EVENTS + collection + "/#", 1);
+                do {
+                    if (System.nanoTime() - end > 0) {
+                        throw new MeasurementException(
+                                "the tracker has not loaded the sites within " + TRACKER_TIMEOUT.toSeconds() + " s");
+                    }
+                    probe.publish(
+                            collection + "/probe",
+                            MqttQos.AT_LEAST_ONCE,
+                            "",
+                            names.entity(),
+                            collection + "/probe",
+                            names.location(),
+                            LAST_SITE.toString());
+                } while (!entered.await(1, TimeUnit.SECONDS));
+            }
+        }
+
+        /** Waits until the tracker has committed all publications. */
+        void awaitTracker() throws MeasurementException, InterruptedException {
+            long end = System.nanoTime() + TRACKER_TIMEOUT.toNanos();
+            try {
+                while (GroupLag.of(
+                                admin,
+                                wiring.topics().trackerGroup(),
+                                wiring.topics().publications())
+                        > 0) {
+                    if (System.nanoTime() - end > 0) {
+                        throw new MeasurementException(
+                                "the tracker has not caught up within " + TRACKER_TIMEOUT.toSeconds() + " s");
+                    }
+                    TimeUnit.MILLISECONDS.sleep(LAG_POLL_MILLIS);
+                }
+            } catch (ExecutionException e) {
+                throw new MeasurementException("cannot read the lag of the tracker", e);
+            }
+        }
+    }
+
+    private static PhysicalEntity site(String id, Location centre) {
+        return new PhysicalEntity(
+                EntityId.of(id),
+                GEOMETRIES.createPoint(new Coordinate(centre.lon(), centre.lat())),
+                new TreeSet<>(List.of(Category.of("site"))));
+    }
+}
