@@ -56,6 +56,14 @@ class RecordMapperTest {
     }
 
     @Test
+    void shouldRefuseARecordThatForgesAnEventOfTheTracker() {
+        assertThatThrownBy(() -> map(
+                        "{\"entity\": \"e\", \"topic\": \"{kafka.key}\"}", 0, 0, "$hereabouts/events/a/silent", "{}"))
+                .isInstanceOf(BadLineException.class)
+                .hasMessageContaining("begins with $");
+    }
+
+    @Test
     void shouldRefuseAMappingThatNeedsFiles() {
         assertThatThrownBy(() -> Mapping.parseForRecords("{\"format\": \"csv\", \"fileName\": \"(?<id>.*)\"}"))
                 .hasMessageContainingAll(

@@ -91,10 +91,13 @@ class ComposeIT {
         ChildProcess edge = started.add(
                 edge("first", Map.of("mqtt.port", tcp, "mqtt.websocket.port", websocket, "http.port", httpPort)));
         cli("world", "generate");
-        for (String service : List.of("resolver", "router")) {
+        Map<String, String> settings = new HashMap<>(addresses);
+        settings.put("data", directory.resolve("data").toString());
+        settings.put("tracker.file", mountedTrackerFile().toString());
+        for (String service : List.of("resolver", "router", "tracker")) {
             started.add(Component.start(
                     Component.Kind.valueOf(command(service).toUpperCase(Locale.ROOT)),
-                    Settings.load(Optional.empty(), addresses, environment(service)),
+                    Settings.load(Optional.empty(), settings, environment(service)),
                     System.err::println));
         }
         awaitOutput(edge, "edge ready");
@@ -155,7 +158,9 @@ class ComposeIT {
     void shouldPassTheHealthCheckAndDoctorAndServeMetrics() throws Exception {
         await().atMost(TIMEOUT).until(() -> new Http(httpPort).status("/health/ready") == 200);
 
-        assertThat(cli("doctor", "-p", String.valueOf(mqttPort))).containsPattern("ok +round trip");
+        assertThat(cli("doctor", "-p", String.valueOf(mqttPort)))
+                .containsPattern("ok +round trip")
+                .containsPattern("ok +tracker");
         assertThat(new Http(httpPort).get("/metrics").body())
                 .containsPattern("hereabouts_edge_delivered_total\\{.*} [1-9]");
     }
@@ -228,6 +233,18 @@ class ComposeIT {
         return "\"" + String.join("\" \"", entrypoint(container)) + "\" ";
     }
 
+    /** Returns the file on the host that the tracker's container sees as its tracker file. */
+    private Path mountedTrackerFile() {
+        String[] mount =
+                withDefaults(services.at("/tracker/volumes/0").asText()).split(":", -1);
+        Path inContainer = Path.of(environment("tracker").get("HEREABOUTS_TRACKER_FILE"));
+        return ROOT.resolve(mount[0]).resolve(Path.of(mount[1]).relativize(inContainer));
+    }
+
+    private static String withDefaults(String text) {
+        return text.replaceAll("\\$\\{HEREABOUTS_PARTITIONS.*}", "2").replaceAll("\\$\\{\\w+:-(.*?)}", "$1");
+    }
+
     private String command(String service) {
         return services.path(service).path("command").asText();
     }
@@ -237,10 +254,9 @@ class ComposeIT {
         return services.path(service)
                 .path("environment")
                 .propertyStream()
-                .collect(Collectors.toMap(Map.Entry::getKey, variable -> variable.getValue()
-                        .asText()
-                        .replaceAll("\\$\\{HEREABOUTS_PARTITIONS.*}", "2")
-                        .replaceAll("\\$\\{\\w+:-(.*?)}", "$1")));
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        variable -> withDefaults(variable.getValue().asText())));
     }
 
     private String cli(String... arguments) {

@@ -9,6 +9,7 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.launcher.Component;
 import io.hereabouts.launcher.EmbeddedKafka;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -149,12 +151,15 @@ class DoctorIT {
         await().untilAsserted(() -> assertThat(explain("--client", "explained", "--entity", "zone/2", "--topic", "t/x")
                         .out())
                 .contains("last dropped: packet_too_large"));
-        CommandResult other = explain("--client", "explained", "--entity", "zone/2", "--topic", "elsewhere");
-        assertThat(other.code()).isEqualTo(1);
-        assertThat(other.out().lines().filter(line -> line.contains("BUT")))
-                .singleElement()
-                .asString()
-                .contains("topic filter t/# does not match elsewhere");
+        // The routers' lag is a second objection until they have committed that publication.
+        await().untilAsserted(() -> {
+            CommandResult other = explain("--client", "explained", "--entity", "zone/2", "--topic", "elsewhere");
+            assertThat(other.code()).isEqualTo(1);
+            assertThat(other.out().lines().filter(line -> line.contains("BUT")))
+                    .singleElement()
+                    .asString()
+                    .contains("topic filter t/# does not match elsewhere");
+        });
         Http admin = new Http(edge.httpPort());
         assertThat(admin.get("/clients?id=explained&entity=zone/2&topic=elsewhere")
                         .body())
@@ -267,6 +272,24 @@ class DoctorIT {
                 .containsPattern(
                         "(?m)^FAILED +topics +other.publications: missing; create it with 'hereabouts topics init'")
                 .containsPattern("(?m)^ok +router ");
+    }
+
+    @Test
+    @Order(4)
+    void shouldSayThatTheTrackerIsDownUntilItsGroupIsDeleted() throws Exception {
+        Component tracker = component(Component.Kind.TRACKER);
+        try (tracker) {
+            assertThat(doctor(0)).containsEntry("tracker", "OK");
+        }
+
+        assertThat(run("doctor", "-p", String.valueOf(mqttPort)).out())
+                .containsPattern("(?m)^FAILED +tracker +no tracker is running, lag of [1-9]\\d* in publications");
+
+        try (Admin admin =
+                Admin.create(KafkaConnection.to(kafka.bootstrapServers()).base("test"))) {
+            admin.deleteConsumerGroups(List.of("hereabouts.tracker")).all().get();
+        }
+        assertThat(doctor(0)).containsEntry("tracker", "SKIPPED");
     }
 
     @Test

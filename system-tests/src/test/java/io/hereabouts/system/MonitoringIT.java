@@ -53,6 +53,9 @@ class MonitoringIT {
             scrape_configs: [{job_name: hereabouts, static_configs: [{targets: ['127.0.0.1:%d']}]}]
             """;
 
+    private static final String TRACKER_FILE =
+            "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: t, detect: enter}}";
+
     private final Started started = new Started();
     private final ProcessHealth health = EmbeddedStack.health();
     private Http prometheus;
@@ -72,6 +75,9 @@ class MonitoringIT {
                         "2",
                         "data",
                         directory.resolve("stack").toString(),
+                        "tracker.file",
+                        Files.writeString(directory.resolve("tracker.yaml"), TRACKER_FILE)
+                                .toString(),
                         "mqtt.port",
                         "0",
                         "http.port",
@@ -81,6 +87,7 @@ class MonitoringIT {
         prometheus = startPrometheus(directory, endpoint.port());
         EmbeddedStack stack = started.add(
                 EmbeddedStack.launch(settings, endpoint.metrics(), TwoEdges.CITY.entities(), health, line -> {}));
+        stack.startTracker(endpoint.metrics());
         client = started.add(MqttTestClient.connected(stack.mqttPort(), "client"));
         client.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", TwoEdges.neighborhood());
         await().atMost(SOON).until(() -> prometheus.status("/-/ready") == 200);

@@ -7,17 +7,21 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.launcher.EmbeddedKafka;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.kafka.KafkaSecurity;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Every Kafka client of router, resolver and edge has the settings that a secured Kafka asks for. */
+/** Every Kafka client of router, resolver, tracker and edge has the settings that a secured Kafka asks for. */
 @Tag("slow")
 class SecuredKafkaIT {
 
@@ -74,6 +78,9 @@ class SecuredKafkaIT {
     @Test
     void shouldDeliverThroughAKafkaThatAsksForAPasswordAndNeverLogIt() throws Exception {
         KafkaSecurity security = KafkaSecurity.make(directory);
+        Path trackerFile = Files.writeString(
+                directory.resolve("tracker.yaml"),
+                "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: t, detect: enter}}");
         try (EmbeddedKafka kafka = EmbeddedKafka.launch(
                 directory.resolve("kafka"), 0, broker -> broker.putAll(security.brokerSettings()))) {
             StackSettings settings = Settings.load(
@@ -81,6 +88,7 @@ class SecuredKafkaIT {
                     Map.of(
                             "data", directory.toString(),
                             "mqtt.port", "0",
+                            "tracker.file", trackerFile.toString(),
                             "kafka.bootstrap-servers", kafka.bootstrapServers(),
                             "kafka.settings-file", security.clientFile().toString()),
                     Map.of());
@@ -88,6 +96,8 @@ class SecuredKafkaIT {
             try (EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
                     MqttTestClient client = MqttTestClient.connected(
                             stack.mqttPort(), "client", p -> received.add(MqttPackets.payload(p)))) {
+                stack.startTracker(new SimpleMeterRegistry());
+                client.subscribe(TrackerTopics.EVENTS + "#", MqttQos.AT_LEAST_ONCE);
                 String zone = CITY.centralZone();
                 String descriptor = "{\"stages\":[{\"references\":[\"" + zone
                         + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"touches\"}}]}";
@@ -101,6 +111,14 @@ class SecuredKafkaIT {
                         .isZero();
 
                 await().until(() -> received.contains("through"));
+                String inZone = CITY.entities().stream()
+                        .filter(entity -> entity.id().value().equals(zone))
+                        .map(entity -> entity.geometry().getInteriorPoint().toText())
+                        .findFirst()
+                        .orElseThrow();
+                client.publish("t", MqttQos.AT_LEAST_ONCE, "fix", "entity", "van/7", "location", inZone);
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> received.stream().anyMatch(payload -> payload.contains("\"enter\"")));
             }
         }
         assertThat(logged).anyMatch(line -> line.contains("SASL_SSL"));

@@ -50,11 +50,15 @@ enum Component {
         }
     },
 
-    /** The embedded stack; arguments: settings. */
+    /** The embedded stack, with a tracker if {@code tracker.file} is set; arguments: settings. */
     STACK {
         @Override
         Running start(List<String> arguments) throws Exception {
-            EmbeddedStack stack = EmbeddedStack.launch(settings(arguments), new SimpleMeterRegistry());
+            StackSettings settings = settings(arguments);
+            EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry());
+            if (settings.tracker().file().isPresent()) {
+                stack.startTracker(new SimpleMeterRegistry());
+            }
             return new Running(stack, Map.of("kafka", stack.kafkaServers(), "mqtt", stack.mqttPort()));
         }
     },

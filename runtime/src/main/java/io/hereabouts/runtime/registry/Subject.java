@@ -44,6 +44,7 @@ record Subject(String name, List<Integer> types) {
             "edges", List.of(SchemaIds.EDGE_LEASE, SchemaIds.EDGE_REMOVAL),
             "entities", List.of(SchemaIds.ENTITY),
             "state", List.of(SchemaIds.ENTITY_STATE),
+            "tracker(\\.g\\d+)?-entities-changelog", List.of(SchemaIds.TRACKED_ENTITY),
             "generations", List.of(SchemaIds.PARTITION_EXPANSION_STATE));
 
     /** The subject of this name, whether or not its Kafka topic exists yet; empty if it is none of ours. */
