@@ -3,6 +3,7 @@ package io.hereabouts.system;
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
@@ -253,9 +254,45 @@ class TrackerFailoverIT {
                 .toList();
     }
 
+    @Test
+    void shouldKeepVisitsAndTimersThroughAnExpansionWhileTheTrackerIsStopped() throws Exception {
+        PhysicalEntity depot = new PhysicalEntity(
+                EntityId.of("depot/1"),
+                GeometryCodec.readWkt("POINT (11.5 48.1)"),
+                new TreeSet<>(Set.of(Category.of("depot"))));
+        EmbeddedStack stack = startStack(
+                """
+                collections: {depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50}}
+                silence: {vans: {topic: 'fleet/watched', after: 1}}
+                """,
+                List.of(depot));
+        MqttTestClient gateway = started.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
+        ChildProcess tracker = start("tracker", "tracker");
+        gateway.publish("fleet/watched", AT_LEAST_ONCE, "", "entity", "van/1", "location", "geo:48.1,11.5");
+        events.awaitAtLeast(1);
+        tracker.terminate(TIMEOUT);
+        gateway.publish("fleet/gps", AT_LEAST_ONCE, "", "entity", "van/2", "location", "geo:48.1,11.5");
+
+        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), Duration.ofSeconds(25), line -> {})) {
+            assertThatThrownBy(() -> expansion.to(7)).hasMessageContaining("start a tracker");
+            assertThatThrownBy(expansion::abort).hasMessageContaining("can only be finished");
+        }
+        gateway.publish("fleet/gps", AT_LEAST_ONCE, "", "entity", "van/2", "location", "geo:48.2,11.5");
+        start("tracker", "tracker");
+        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), TIMEOUT, line -> {})) {
+            expansion.to(7);
+        }
+        // Timers begin to run only now, because the edge of the embedded stack advertises no address.
+        start("edge", "edge");
+
+        events.awaitAtLeast(4);
+        assertThat(events.byEntity(event -> event.path("event").asText()))
+                .isEqualTo(Map.of("van/1", List.of("enter", "silent"), "van/2", List.of("enter", "exit")));
+    }
+
     /**
-     * The edge of the embedded stack serves only the subscriber. It advertises no address, so the tracker does not count
-     * its heartbeats, and the other edge is "all edges".
+     * The edge of the embedded stack serves only the subscriber. It advertises no address, so the tracker does not
+     * count its heartbeats, and the other edge is "all edges".
      */
     @Test
     void shouldMakeNobodySilentWhoGoesOnPublishingAfterAnOutage() throws Exception {

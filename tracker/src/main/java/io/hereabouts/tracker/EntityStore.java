@@ -1,11 +1,13 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
@@ -16,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /** The state store of one task, which encodes and counts the entities in it. Confined to the task's stream thread. */
 final class EntityStore implements AutoCloseable {
 
-    /** Kafka's default limit for a record is 1 MiB, and a larger record in the changelog would stop the task. */
+    /** Kafka's default limit for a record is 1 MiB, and a larger record would stop the task. */
     static final int MAX_RECORD_BYTES = 900_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityStore.class);
@@ -60,7 +62,12 @@ final class EntityStore implements AutoCloseable {
      */
     boolean put(String entity, TrackedEntity state, boolean isNew) {
         byte[] bytes = Framing.encode(state);
-        if (bytes.length > MAX_RECORD_BYTES) {
+        // The record in the Kafka topic state repeats the name of a collection for each visit.
+        long repeated = 0;
+        for (CollectionTrack track : state.getTracks()) {
+            repeated += (long) track.getVisits().size() * Utils.utf8Length(track.getCollection());
+        }
+        if (bytes.length + repeated > MAX_RECORD_BYTES) {
             return false;
         }
         store.put(entity, bytes);

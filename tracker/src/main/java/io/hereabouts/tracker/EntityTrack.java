@@ -5,7 +5,6 @@ import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.EntityState;
-import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.SilenceTimer;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
@@ -13,6 +12,7 @@ import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Fixes;
 import io.hereabouts.tracker.TrackerFile.SilenceRule;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,13 +69,16 @@ final class EntityTrack {
     }
 
     private void reconcile(long now) {
-        changed |= silenceTimers.removeIf(timer -> rules.silenceRule(timer.getRule()) == null);
+        changed |= silenceTimers.removeIf(timer -> {
+            SilenceRule rule = rules.silenceRule(timer.getRule());
+            return rule == null || !rule.topic().matches(timer.getTopic());
+        });
         for (ListIterator<CollectionTrack> all = tracks.listIterator(); all.hasNext(); ) {
             CollectionTrack track = all.next();
             GeofenceCollection collection = rules.collections().get(track.getCollection());
-            if (collection != null) {
+            if (collection != null && collection.rule().topic().matches(track.getTopic())) {
                 replace(all, track, visits.exitRemoved(track, id -> collection.member(id) == null, now));
-            } else if (!rules.definesCollection(track.getCollection())) {
+            } else if (collection != null || !rules.definesCollection(track.getCollection())) {
                 var unused = visits.exitRemoved(track, id -> true, now);
                 all.remove();
                 changed = true;
@@ -86,32 +89,32 @@ final class EntityTrack {
     /**
      * Applies a publication that the entity has sent.
      *
-     * @param report the fix in the publication; null if the publication has no location
-     * @param appendedAt when Kafka stored the publication
-     * @throws TooComplexException if testing the fix against a collection takes too much work
+     * @throws TooComplexException if testing its fix against a collection takes too much work
      */
-    void apply(Publication publication, @Nullable Fix report, long appendedAt) {
+    void apply(Report report) {
         changed = true;
-        lastHeard = Math.max(lastHeard, appendedAt);
-        long time = storePayload(publication, appendedAt);
-        if (report != null) {
-            time = storeFix(report);
+        lastHeard = Math.max(lastHeard, report.appendedAt());
+        Fix reported = report.fix();
+        long time = storePayload(report);
+        if (reported != null) {
+            time = Math.max(time, storeFix(reported));
         }
-        boolean isHistory = appendedAt - time > MAX_LIVE_AGE;
+        boolean isHistory = report.appendedAt() - time > MAX_LIVE_AGE;
         for (SilenceRule rule : rules.file().silenceRules()) {
-            if (rule.topic().matches(publication.getTopic())) {
-                restartTimer(rule, appendedAt, isHistory);
+            if (rule.topic().matches(report.topic())) {
+                restartTimer(rule, report, isHistory);
             }
         }
-        if (report == null) {
+        if (reported == null) {
             return;
         }
+        long timerStart = isHistory ? GeofenceVisits.NO_TIMER : report.appendedAt();
         for (TrackerFile.CollectionRule rule : rules.file().collections()) {
             GeofenceCollection collection = rules.collections().get(rule.name());
-            if (collection != null && collection.rule().topic().matches(publication.getTopic())) {
+            if (collection != null && collection.rule().topic().matches(report.topic())) {
                 int index = indexOf(tracks, track -> track.getCollection().equals(rule.name()));
                 CollectionTrack before = index < 0 ? null : tracks.get(index);
-                put(tracks, index, visits.afterFix(collection, before, report, isHistory ? 0 : appendedAt));
+                put(tracks, index, visits.afterFix(collection, before, reported, report.topic(), timerStart));
             }
         }
     }
@@ -120,48 +123,52 @@ final class EntityTrack {
      * Applies a will. Its payload is stored, but it is no sign of life. Its location is ignored, because the client
      * wrote the will when it connected.
      */
-    void applyWill(Publication will, long appendedAt) {
+    void applyWill(Report will) {
         changed = true;
-        var unused = storePayload(will, appendedAt);
+        var unused = storePayload(will);
     }
 
     /** Stores the payload unless its topic name has a newer one. Returns the time by which the payload is ordered. */
-    private long storePayload(Publication publication, long appendedAt) {
-        int index = indexOf(payloads, payload -> payload.getTopic().equals(publication.getTopic()));
+    private long storePayload(Report report) {
+        int index = indexOf(payloads, payload -> payload.getTopic().equals(report.topic()));
         long last = index < 0 ? 0 : payloads.get(index).getTime();
-        boolean isLive = !publication.getEdge().isEmpty();
-        long time = FixOrder.timeOf(Fixes.timeOf(publication), appendedAt, isLive, last);
+        long time = FixOrder.timeOf(report.eventTime(), report.appendedAt(), Fixes.isLive(report.publication()), last);
         if (index < 0 || time >= last) {
             if (index >= 0 || payloads.size() == MAX_PAYLOADS) {
                 payloads.remove(Math.max(0, index));
             }
-            boolean fits = publication.getPayload().remaining() <= MAX_PAYLOAD_BYTES;
-            payloads.add(new StatePayload(publication.getTopic(), time, fits ? publication.getPayload() : null));
+            ByteBuffer payload = report.publication().getPayload();
+            payloads.add(
+                    new StatePayload(report.topic(), time, payload.remaining() > MAX_PAYLOAD_BYTES ? null : payload));
         }
         return time;
     }
 
     /** Stores the fix unless it is late. Returns the time by which the fix is ordered. */
-    private long storeFix(Fix report) {
-        StateFix next = GeofenceVisits.stateAfter(fix, report);
+    private long storeFix(Fix reported) {
+        StateFix next = GeofenceVisits.stateAfter(fix, reported);
         if (fix == null || next.getTime() >= fix.getTime()) {
             fix = next;
         }
         return next.getTime();
     }
 
-    /** History postpones a running timer, because something has arrived. It starts no timer and ends no silence. */
-    private void restartTimer(SilenceRule rule, long appendedAt, boolean isHistory) {
+    /**
+     * Restarts a silence timer. A publication that is history only postpones a running timer. It starts no timer, and
+     * causes no {@code resumed}.
+     */
+    private void restartTimer(SilenceRule rule, Report report, boolean isHistory) {
         int index = indexOf(silenceTimers, timer -> timer.getRule().equals(rule.name()));
         boolean isSilent = index >= 0 && silenceTimers.get(index).getSilent();
         if (isHistory && (index < 0 || isSilent)) {
             return;
         }
+        long now = report.appendedAt();
         if (isSilent) {
             long since = silenceTimers.get(index).getLastHeard();
-            events.add(TrackerEvent.ofSilence(TrackerEvent.RESUMED, entity, rule.name(), since, appendedAt, fix));
+            events.add(TrackerEvent.ofSilence(TrackerEvent.RESUMED, entity, rule.name(), since, now, fix));
         }
-        put(silenceTimers, index, new SilenceTimer(rule.name(), appendedAt, /* silent= */ false));
+        put(silenceTimers, index, new SilenceTimer(rule.name(), now, report.topic(), /* silent= */ false));
     }
 
     /** Fires the dwell timers that are due within the uptime. */
@@ -183,7 +190,10 @@ final class EntityTrack {
             if (due <= uptime.until()) {
                 events.add(TrackerEvent.ofSilence(
                         TrackerEvent.SILENT, entity, timer.getRule(), timer.getLastHeard(), due, fix));
-                replace(all, timer, new SilenceTimer(timer.getRule(), timer.getLastHeard(), /* silent= */ true));
+                replace(
+                        all,
+                        timer,
+                        new SilenceTimer(timer.getRule(), timer.getLastHeard(), timer.getTopic(), /* silent= */ true));
             }
         }
     }

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class GeofenceVisits {
 
+    /** The start of the dwell timer after a fix that is history. */
+    static final long NO_TIMER = 0;
+
     private static final Comparator<EventRule.Occurrence<Member>> EXITS_FIRST =
             Comparator.<EventRule.Occurrence<Member>, Event>comparing(EventRule.Occurrence::event)
                     .thenComparing(occurrence -> occurrence.fence().id());
@@ -39,7 +42,10 @@ final class GeofenceVisits {
         this.events = events;
     }
 
-    /** Returns a fix in its stored form, with the time by which it is ordered after {@code last}. */
+    /**
+     * Converts a fix to its stored form. The stored time is the fix's own time or, if the device's clock is wrong, its
+     * arrival; see {@link LastFix#advance}.
+     */
     static StateFix stateAfter(@Nullable StateFix last, Fix fix) {
         LastFix next = lastFix(last).advance(fix);
         return new StateFix(next.lon(), next.lat(), (float) fix.accuracy(), next.time());
@@ -53,9 +59,10 @@ final class GeofenceVisits {
      * Applies a fix.
      *
      * @param track null before the first fix. All of its visits must be to members of the collection.
-     * @param timerStart when Kafka stored the fix; 0 if the fix is history
+     * @param timerStart when Kafka stored the fix; {@link #NO_TIMER} if the fix is history
      */
-    CollectionTrack afterFix(GeofenceCollection collection, @Nullable CollectionTrack track, Fix fix, long timerStart) {
+    CollectionTrack afterFix(
+            GeofenceCollection collection, @Nullable CollectionTrack track, Fix fix, String topic, long timerStart) {
         StateFix previous = track == null ? null : track.getFix();
         LastFix last = lastFix(previous);
         if (track != null && last.isNewerThan(fix)) {
@@ -84,10 +91,12 @@ final class GeofenceVisits {
         List<CollectionVisit> after = new ArrayList<>(result.visits().size());
         result.visits().forEach(visit -> after.add(stored(visit, entered, next)));
         boolean detectsExit = collection.rule().detection().events().contains(Event.EXIT);
-        return new CollectionTrack(name, next, timerStart, detectsExit, after);
+        // A parked device may repeat its last fix. That adds no time to its visits, so their timer has to go on.
+        long running = track == null || last.millisUntil(fix) > 0 ? NO_TIMER : track.getTimerStart();
+        return new CollectionTrack(name, next, topic, running == NO_TIMER ? timerStart : running, detectsExit, after);
     }
 
-    /** @param entered by geofence, when the visits before this fix began */
+    /** @param entered for each geofence id, when the current visit began */
     private static CollectionVisit stored(Visit<Member> visit, Map<String, Long> entered, StateFix fix) {
         Member member = visit.fence();
         return new CollectionVisit(
@@ -148,17 +157,22 @@ final class GeofenceVisits {
     private static long due(
             GeofenceCollection collection, CollectionTrack track, CollectionVisit visit, Uptime uptime) {
         var detection = collection.rule().detection();
-        if (track.getTimerStart() == 0
+        if (track.getTimerStart() == NO_TIMER
                 || visit.getMillis() == Visit.DWELT
                 || !detection.events().contains(Event.DWELL)) {
             return EntityTrack.NEVER;
         }
-        long remaining = Math.max(0, Math.round(detection.dwell() * 1_000) - visit.getMillis());
+        long remaining = Math.max(0, detection.dwellMillis() - visit.getMillis());
         return uptime.due(track.getTimerStart(), remaining);
     }
 
     private static CollectionTrack withVisits(CollectionTrack track, List<CollectionVisit> visits) {
         return new CollectionTrack(
-                track.getCollection(), track.getFix(), track.getTimerStart(), track.getDetectsExit(), visits);
+                track.getCollection(),
+                track.getFix(),
+                track.getTopic(),
+                track.getTimerStart(),
+                track.getDetectsExit(),
+                visits);
     }
 }

@@ -22,6 +22,11 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamsSupervisor.class);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(32);
+
+    /** After this long without a failure, the backoff begins again at its minimum. */
+    private static final Duration RECOVERED_AFTER = Duration.ofMinutes(5);
 
     private final TrackerConfig config;
     private final Supplier<Rules> rules;
@@ -34,6 +39,11 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
     private volatile String reason = "is starting";
 
     private volatile @Nullable Throwable fatal;
+
+    /** How long the next start waits after a failure. It doubles with each failure that soon follows another. */
+    private Duration backoff = Duration.ZERO;
+
+    private long failedAt = System.nanoTime();
 
     StreamsSupervisor(TrackerConfig config, Supplier<Rules> rules, TrackerMetrics metrics)
             throws InterruptedException, TimeoutException {
@@ -53,17 +63,25 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     /**
      * Stops or starts the application if that is necessary. Asks Kafka only during an expansion or after a failure.
-     *
-     * @throws KafkaException if Kafka does not answer, or the application cannot start
      */
     void reconcile() throws InterruptedException {
         TrackerStreams streams = running;
         if (streams != null && streams.failure().isPresent()) {
-            stopAfterFailure(streams, streams.failure().get());
-            return;
+            onFailure(streams.failure().get());
+            running = null;
+            streams.close();
+        } else if (fatal == null && sinceFailure().compareTo(backoff) >= 0) {
+            try {
+                followGenerations(streams);
+            } catch (KafkaException e) {
+                onFailure(e);
+            }
         }
+    }
+
+    private void followGenerations(@Nullable TrackerStreams streams) throws InterruptedException {
         TopicCatalogue current = config.topics().at(generations.now().current());
-        if (fatal != null || (streams != null && streams.topics().equals(current))) {
+        if (streams != null && streams.topics().equals(current)) {
             return;
         }
         TopicCatalogue oldest = groups.oldest(current);
@@ -98,16 +116,30 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
         running = new TrackerStreams(config, topics, rules, clock, metrics);
     }
 
-    private void stopAfterFailure(TrackerStreams streams, Throwable failure) {
+    private void onFailure(Throwable failure) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException("The tracker is closing");
+        }
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        LOG.error("The tracker's Kafka Streams application has failed", failure);
-        reason = "is restarting after a failure: " + root;
+        if (backoff.isZero() || sinceFailure().compareTo(RECOVERED_AFTER) > 0) {
+            backoff = MIN_BACKOFF;
+        } else if (backoff.compareTo(MAX_BACKOFF) < 0) {
+            backoff = backoff.multipliedBy(2);
+        }
+        failedAt = System.nanoTime();
         fatal = root instanceof Error ? root : null;
-        running = null;
-        streams.close();
+        String next = "is retrying after a failure: " + root;
+        if (!next.equals(reason) || backoff.equals(MIN_BACKOFF)) {
+            LOG.error("The tracker has failed, and continues from its last commit when the cause is gone", failure);
+        }
+        reason = next;
+    }
+
+    private Duration sinceFailure() {
+        return Duration.ofNanos(System.nanoTime() - failedAt);
     }
 
     @Override

@@ -8,9 +8,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entities that have a running timer, ordered by when they have to be checked. An entity's time only ever moves
- * forward when it is checked. A publication that postpones a timer therefore costs one hash lookup, and no reordering.
- * Not thread-safe.
+ * The entities that have a running timer, ordered by when they have to be checked. Postponing a timer does not move its
+ * entry: the entity is checked at the old time, and is then queued again. A publication therefore costs only one hash
+ * lookup. Not thread-safe.
  */
 final class TimerQueue {
 

@@ -1,18 +1,12 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.model.cost.TooComplexException;
-import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.event.Fix;
-import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.runtime.kafka.DeadLetters;
-import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
-import io.hereabouts.schemas.mqtt.TrackerTopics;
-import io.hereabouts.schemas.record.Fixes;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.tracker.TrackerMetrics.Outcome;
@@ -23,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.PunctuationType;
@@ -53,6 +48,10 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     /** An entity expires at most a hundredth of the retention late. */
     private static final int SWEEPS_PER_RETENTION = 100;
 
+    /** The reason of the dead letter for a fix that takes too much work or too much state. */
+    private static final String TOO_COMPLEX = "too-complex";
+
+    private final TrackerConfig config;
     private final int partitions;
     private final long retentionMillis;
     private final Supplier<Rules> rules;
@@ -63,7 +62,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private EntityStore store;
     private TimerQueue timers;
 
-    /** The entities whose last change is not yet in the Kafka topic {@code state}, with the time of their last write. */
+    /** The entities whose last change is not yet in the Kafka topic {@code state}, with their last write's time. */
     private Map<String, Long> unwritten;
 
     /** The id with which the running sweep continues; null if no sweep is running. */
@@ -74,14 +73,15 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     @SuppressWarnings("NullAway.Init") // Kafka Streams calls init first.
     TrackProcessor(
+            TrackerConfig config,
             int partitions,
-            Duration retention,
             Supplier<Rules> rules,
             TimerClock clock,
             EntityQuota quota,
             TrackerMetrics metrics) {
         this.partitions = partitions;
-        this.retentionMillis = retention.toMillis();
+        this.config = config;
+        this.retentionMillis = config.retention().toMillis();
         this.rules = rules;
         this.clock = clock;
         this.quota = quota;
@@ -120,57 +120,49 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         if (partition != context().taskId().partition()) {
             return deadLetter(record, DeadLetters.MISROUTED, "the entity belongs to partition " + partition);
         }
-        String entity;
-        Publication publication;
-        Fix fix;
+        Report report;
         try {
-            entity = EntityId.of(new String(record.key(), StandardCharsets.UTF_8))
-                    .value();
-            publication = Framing.decode(record.value(), Publication.class);
-            var unused = TopicName.parse(publication.getTopic());
-            fix = Fixes.of(entity, publication, record.timestamp(), /* offset= */ 0);
-        } catch (UndecodableException | IllegalArgumentException e) {
+            report = Report.decode(record.key(), record.value(), record.timestamp(), config.names());
+        } catch (UndecodableException e) {
             return deadLetter(record, DeadLetters.UNDECODABLE, e.getMessage());
         }
-        if (publication.getTopic().equals(TrackerTopics.FORGET)) {
-            delete(entity);
+        if (report.isForgetRequest()) {
+            delete(report.entity());
             return Outcome.FORGOTTEN;
         }
-        if (TrackerTopics.isEvent(publication.getTopic()) || publication.getGeofence() != null) {
-            return Outcome.SKIPPED;
-        }
-        return apply(record, entity, publication, fix);
+        return report.changesState() ? update(record, report) : Outcome.SKIPPED;
     }
 
-    private Outcome apply(Record<byte[], byte[]> record, String entity, Publication publication, @Nullable Fix fix) {
-        TrackedEntity stored = store.get(entity);
-        boolean isWill = WillHeader.isIn(record.headers());
-        if (stored == null && isWill) {
-            return Outcome.SKIPPED;
+    private Outcome update(Record<byte[], byte[]> record, Report report) {
+        TrackedEntity stored = store.get(report.entity());
+        if (WillHeader.isIn(record.headers())) {
+            boolean isApplied = stored != null && apply(report, stored, EntityTrack::applyWill);
+            return isApplied ? Outcome.APPLIED : Outcome.SKIPPED;
         }
-        if (stored == null && !quota.admits(entity)) {
+        if (stored == null && !quota.admits(report.entity())) {
             return Outcome.OVER_LIMIT;
         }
-        EntityTrack track = load(entity, stored);
-        // A tracker that is catching up has not fired the timer of a device that slept before this publication.
-        track.fireDwellTimers(clock.latest().before(record.timestamp()));
+        String problem = "the entity would be in too many geofences at once";
         try {
-            if (isWill) {
-                track.applyWill(publication, record.timestamp());
-            } else {
-                track.apply(publication, fix, record.timestamp());
+            if (apply(report, stored, EntityTrack::apply)) {
+                return Outcome.APPLIED;
             }
         } catch (TooComplexException e) {
-            return deadLetter(record, "too-complex", e.getMessage());
+            problem = e.getMessage();
         }
-        if (!save(entity, stored, track)) {
-            return deadLetter(
-                    record,
-                    "too-large",
-                    "the state of " + entity + " would exceed " + EntityStore.MAX_RECORD_BYTES
-                            + " bytes; the entity is in too many geofences at once");
-        }
-        return Outcome.APPLIED;
+        // The entity has been heard, so it must not become silent.
+        var unused = apply(report.withoutFix(), stored, EntityTrack::apply);
+        return deadLetter(record, TOO_COMPLEX, problem);
+    }
+
+    /** Returns false if nothing was changed, because the state would be too large. */
+    private boolean apply(Report report, @Nullable TrackedEntity stored, BiConsumer<EntityTrack, Report> change) {
+        EntityTrack track = load(report.entity(), stored);
+        // During a backlog, no punctuation has fired the dwell timers that were due before this publication. They are
+        // fired first, so that dwell precedes exit.
+        track.fireDwellTimers(clock.latest().before(report.appendedAt()));
+        change.accept(track, report);
+        return save(report.entity(), stored, track);
     }
 
     private EntityTrack load(String entity, @Nullable TrackedEntity stored) {

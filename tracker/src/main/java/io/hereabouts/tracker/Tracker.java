@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running tracker. It keeps the latest state of each entity in the Kafka topic {@code state}, and publishes the events
- * of geofence collections and timers. Several trackers share the partitions of {@code publications}. Routing never
- * waits for a tracker. Thread-safe.
+ * A running tracker. It keeps the latest state of each entity in the Kafka topic {@code state}, and publishes the
+ * events of geofence collections and timers. Several trackers share the partitions of {@code publications}. Routing
+ * never waits for a tracker. Thread-safe.
  */
 public final class Tracker implements HealthCheck, AutoCloseable {
 
@@ -73,7 +73,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
      * @throws IllegalStateException if the tracker file is invalid; the message has the line and reason of each error
      * @throws WorldUnavailableException if the world model cannot be read
      * @throws TimeoutException if Kafka does not answer
-     * @throws KafkaException if Kafka refuses a request, or the state directory cannot be used
+     * @throws KafkaException if a Kafka client cannot be created
      */
     public static Tracker launch(TrackerConfig config, WorldModel world, MeterRegistry registry)
             throws WorldUnavailableException, InterruptedException, TimeoutException {
@@ -106,11 +106,11 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         });
     }
 
-    /** The process logs the beginning and the end of an outage of Kafka or the world model, so this method does not. */
+    /** Runs a step, and waits a second if the world model is unavailable. The process logs such an outage. */
     private static void attempt(Step step) throws InterruptedException {
         try {
             step.run();
-        } catch (WorldUnavailableException | KafkaException e) {
+        } catch (WorldUnavailableException e) {
             LOG.debug("Retrying after a failure in {}", Thread.currentThread().getName(), e);
             TimeUnit.MILLISECONDS.sleep(INTERVAL.toMillis());
         }

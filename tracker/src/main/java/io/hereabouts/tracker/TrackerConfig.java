@@ -7,6 +7,7 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ public record TrackerConfig(
         Optional<Path> file,
         Duration reload,
         DescriptorLimits descriptors,
+        UserPropertyNames names,
         Duration retention,
         int maxEntities,
         int threads) {
@@ -58,6 +60,7 @@ public record TrackerConfig(
                 tracker.file(),
                 settings.security().reload(),
                 Settings.descriptorLimits(settings),
+                new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")),
                 tracker.retention(),
                 tracker.maxEntities(),
                 tracker.threads());

@@ -45,8 +45,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
             this.streams = new KafkaStreams(
                     TrackerTopology.build(
                             topics,
-                            () -> new TrackProcessor(
-                                    topics.partitions(), config.retention(), rules, clock, quota, metrics)),
+                            () -> new TrackProcessor(config, topics.partitions(), rules, clock, quota, metrics)),
                     TrackerTopology.settings(config, topics));
         } catch (RuntimeException e) {
             clock.close();
@@ -56,7 +55,12 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
             failure = cause;
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         });
-        streams.start();
+        try {
+            streams.start();
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
     }
 
     TopicCatalogue topics() {

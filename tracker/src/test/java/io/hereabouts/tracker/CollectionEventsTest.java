@@ -151,6 +151,15 @@ class CollectionEventsTest {
     }
 
     @Test
+    void shouldExitWhenTheTopicFilterNoLongerMatchesTheVehicle() throws Exception {
+        drive(13.4, 52.5);
+        tracker.useFile(FILE.replace("fleet/#", "fleet/trucks/#"));
+        drive(13.4, 52.5);
+
+        assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12", "customers/exit/site/12");
+    }
+
+    @Test
     void shouldFollowThePropertiesOfItsMembers() throws Exception {
         tracker.useFile(FILE.replace("[site]", "[site], filter: \"properties.tier == 'gold'\""));
         drive(13.4, 52.5);
@@ -186,9 +195,10 @@ class CollectionEventsTest {
                 .toList()));
 
         drive(1, 1);
+        assertThat(requireNonNull(tracker.states().get("van/7")).getFix()).isNull();
         drive(13.4, 52.5);
 
-        assertThat(tracker.deadLetterReasons()).containsExactly("too-large");
+        assertThat(tracker.deadLetterReasons()).containsExactly("too-complex");
         assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12");
     }
 }

@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.WillHeader;
 import java.nio.file.Path;
@@ -18,7 +19,8 @@ class TimersTest {
 
     private static final String SILENCE = "silence: {vans: {topic: 'fleet/#', after: 300}}";
     private static final String DWELL =
-            "collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50, detect: dwell, dwell: 600}}";
+            "collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50,"
+                    + " detect: dwell, dwell: 600}}";
 
     private TrackerDriver tracker;
 
@@ -116,6 +118,34 @@ class TimersTest {
 
         tracker.useFile("silence: {}");
         assertThat(requireNonNull(tracker.states().get("van/7")).getSilent()).isEmpty();
+    }
+
+    @Test
+    void shouldStopTheTimerOfAnEntityThatTheRuleNoLongerMatches() throws Exception {
+        publishAtTheSite();
+        tracker.useFile(SILENCE.replace("fleet/#", "fleet/trucks/#"));
+
+        assertNothingComes();
+    }
+
+    @Test
+    void shouldTakeAMessageAtAnOldClientLocationForLive() throws Exception {
+        LonLat connectedAt = new LonLat(13.4, 52.5, 0f, false, tracker.now());
+        tracker.pass(ofHours(2));
+        tracker.publish("van/7", tracker.message("fleet/door", "open").setLocation(connectedAt));
+
+        assertComesAfter(300, "vans/silent");
+    }
+
+    @Test
+    void shouldReportDwellForADeviceThatRepeatsItsLastFix() throws Exception {
+        tracker.useFile(DWELL);
+        Publication.Builder parked = tracker.fix(13.4, 52.5);
+        tracker.publish("van/7", parked);
+        tracker.pass(ofSeconds(400));
+        tracker.publish("van/7", parked);
+
+        assertComesAfter(200, "sites/dwell/site/12");
     }
 
     @Test

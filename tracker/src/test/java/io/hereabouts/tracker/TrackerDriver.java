@@ -11,6 +11,8 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -67,7 +70,9 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
         this.driver = open();
     }
 
-    private TopologyTestDriver open() {
+    private TopologyTestDriver open() throws Exception {
+        TrackerConfig config =
+                TrackerConfig.of(Settings.load(Optional.empty(), Map.of(), Map.of()), KafkaConnection.to("unused:1"));
         Properties settings = new Properties();
         settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());
         settings.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, SharedRocksDbMemory.class);
@@ -75,13 +80,13 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
         TrackerMetrics counters = new TrackerMetrics(metrics);
         return new TopologyTestDriver(
                 TrackerTopology.build(
-                        TOPICS, () -> new TrackProcessor(1, RETENTION, collections::rules, this, quota, counters)),
+                        TOPICS, () -> new TrackProcessor(config, 1, collections::rules, this, quota, counters)),
                 settings,
                 Instant.ofEpochMilli(now));
     }
 
     /** Starts a new task on a copy of the state store, as another tracker does after a failover. */
-    void failOver() {
+    void failOver() throws Exception {
         Map<String, byte[]> stored = new HashMap<>();
         try (var all =
                 driver.<String, byte[]>getKeyValueStore(TrackerTopology.STORE).all()) {

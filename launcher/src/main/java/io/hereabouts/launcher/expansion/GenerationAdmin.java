@@ -167,7 +167,7 @@ final class GenerationAdmin implements AutoCloseable {
 
     /** Deletes the generation's Kafka topics. */
     void delete(TopicCatalogue topics) throws ExecutionException, InterruptedException {
-        // The order matters if the command is killed: the trackers' state is copied as long as publications exists.
+        // While publications exists, a repeated command copies the changelog again, so publications is deleted first.
         for (String topic : List.of(topics.publications(), StateMigration.changelog(topics), topics.filters())) {
             unlessGone(admin.deleteTopics(List.of(topic)).all());
         }

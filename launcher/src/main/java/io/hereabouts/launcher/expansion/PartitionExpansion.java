@@ -117,6 +117,13 @@ public final class PartitionExpansion implements AutoCloseable {
             throw new IllegalArgumentException("publications go to " + next + " already: it can only be finished, with"
                     + " --partitions " + next.partitions());
         }
+        // Removing the generation before the current one here would delete the state of the trackers.
+        for (Generation older : obsolete(current, current.number())) {
+            if (admin.exists(topics.at(older))) {
+                throw new IllegalArgumentException(current + " has taken over already: the expansion can only be"
+                        + " finished, with --partitions " + current.partitions());
+            }
+        }
         if (now.next().isPresent()) {
             GenerationsTopic.write(wiring.kafka(), topics, now.aborted());
             progress.accept("aborted " + now.next().get());

@@ -110,7 +110,7 @@ public final class EventRule<F extends EventRule.Watched> {
         }
         if (visit.millis() == Visit.DWELT || !fence.detects(Event.DWELL)) {
             result.visits.add(visit);
-        } else if (visit.millis() + elapsed < Math.round(fence.detection().dwell() * 1_000)) {
+        } else if (visit.millis() + elapsed < fence.detection().dwellMillis()) {
             result.visits.add(new Visit<>(fence, visit.millis() + elapsed));
         } else {
             report(fence, Event.DWELL, covered);

@@ -82,6 +82,11 @@ public record Detection(Set<Event> events, double dwell, double hysteresis) {
         return new Detection(events(parts[0]), Double.parseDouble(parts[1]), Double.parseDouble(parts[2]));
     }
 
+    /** The {@link #dwell} time in milliseconds. */
+    public long dwellMillis() {
+        return Math.round(dwell * 1_000);
+    }
+
     /** Such as {@code exit,enter 0 20}. */
     public String canonicalText() {
         return words() + " " + Decimals.format(dwell) + " " + Decimals.format(hysteresis);

@@ -18,7 +18,7 @@ import org.locationtech.jts.index.hprtree.HPRtree;
  */
 public final class PackedFenceIndex<T> {
 
-    /** A line is looked up in pieces of about 500 m, because the box around a long diagonal holds far too many areas. */
+    /** A line is looked up in pieces of about 500 m, because the box around a long diagonal holds too many areas. */
     private static final double PIECE_DEGREES = 0.005;
 
     private static final int MAX_PIECES = 1_024;

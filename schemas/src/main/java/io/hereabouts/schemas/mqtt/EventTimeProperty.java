@@ -55,6 +55,21 @@ public final class EventTimeProperty {
         return copy;
     }
 
+    /**
+     * Returns the event time that subscribers see, in milliseconds since 1970. That is the time which the publisher has
+     * sent, or else the time from a device rule or a replay, or else the arrival at an edge. The date of a client's
+     * stored location is not the time of a message that only uses that location.
+     */
+    public static long timeOf(Publication publication, UserPropertyNames names) {
+        for (UserProperty property : publication.getUserProperties()) {
+            if (property.getName().equals(names.eventTime())) {
+                return Timestamps.parse(property.getValue()).orElse(publication.getEventTime());
+            }
+        }
+        LonLat at = publication.getLocation();
+        return at != null && at.getShown() && at.getTime() != null ? at.getTime() : publication.getEventTime();
+    }
+
     private static boolean isSent(Publication publication, UserPropertyNames names) {
         return publication.getUserProperties().stream()
                 .anyMatch(property -> property.getName().equals(names.eventTime()));

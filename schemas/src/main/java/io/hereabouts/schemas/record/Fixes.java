@@ -27,7 +27,7 @@ public final class Fixes {
         if (at == null) {
             return null;
         }
-        boolean isLive = !publication.getEdge().isEmpty();
+        boolean isLive = isLive(publication);
         return new Fix(
                 thing,
                 new Location(at.getLon(), at.getLat()),
@@ -36,6 +36,11 @@ public final class Fixes {
                 isLive ? Math.min(publication.getEventTime(), appendedAt) : appendedAt,
                 isLive,
                 offset);
+    }
+
+    /** Whether a publication came over MQTT, and not from a replay or a source. */
+    public static boolean isLive(Publication publication) {
+        return !publication.getEdge().isEmpty();
     }
 
     /** Returns the time of the publication's location, or else its event time, in milliseconds since 1970. */
