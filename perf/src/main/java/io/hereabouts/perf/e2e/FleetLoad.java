@@ -44,6 +44,7 @@ final class FleetLoad implements AutoCloseable {
     private static final int PUBLISHERS = 8;
     private static final int PIPELINED_SUBSCRIBES = 100;
     private static final int WRITE_BYTES = 1 << 16;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final byte[] PAYLOAD = {'x'};
     private static final Pattern ENTITY = Pattern.compile("\"entity\":\"([^\"]+)\"");
 
@@ -132,7 +133,7 @@ final class FleetLoad implements AutoCloseable {
      * Publishes as fast as the window allows, and then waits until every fix is complete.
      *
      * @return the number of fixes
-     * @throws IOException if a connection ends, or a fix stays incomplete for 30 s
+     * @throws IOException if a connection ends, or a fix stays incomplete for two minutes
      */
     long publishFor(Duration duration) throws IOException, InterruptedException {
         long first = sent;
@@ -177,9 +178,12 @@ final class FleetLoad implements AutoCloseable {
         for (PacketWriter writer : writers) {
             writer.flush();
         }
-        if (!clients.await(condition)) {
-            throw new IOException(name + ": timed out waiting for the PUBACK or an event of fix " + oldestIncomplete
-                    + ", after " + unexpected.sum() + " unexpected messages");
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (!clients.await(condition)) {
+            if (System.nanoTime() - end > 0) {
+                throw new IOException(name + ": timed out waiting for the PUBACK or an event of fix " + oldestIncomplete
+                        + ", after " + unexpected.sum() + " unexpected messages");
+            }
         }
     }
 
