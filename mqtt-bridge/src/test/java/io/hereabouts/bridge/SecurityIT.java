@@ -420,7 +420,7 @@ class SecurityIT {
             await().until(() ->
                     secured.stack.count("hereabouts.edge.security.reloads", "outcome", "refused") == refused + 1);
             assertThat(secured.client("f5", "root", "secret").tryConnect())
-                    .as("what it said before holds")
+                    .as("the last valid version stays in effect")
                     .isZero();
             assertThat(alice.isConnected()).isTrue();
 

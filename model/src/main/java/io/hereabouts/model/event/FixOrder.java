@@ -17,9 +17,9 @@ public final class FixOrder {
      * Returns the time by which a fix is ordered. The fix is late if the result is less than {@code last}. All times
      * are milliseconds since 1970.
      *
-     * <p>The result is the fix's own time, unless that time comes from a wrong clock: it is more than five minutes after
-     * the arrival, or a device has dated the fix more than a year before its last one. Then the result is the arrival.
-     * A replay may go back by years, because it would otherwise repeat its events when it is run again.
+     * <p>The result is the fix's own time, unless that time comes from a wrong clock: it is more than five minutes
+     * after the arrival, or a device has dated the fix more than a year before its last one. Then the result is the
+     * arrival. A replay may go back by years, because it would otherwise repeat its events when it is run again.
      *
      * @param isLive true if the fix came over MQTT, false if it is from a replay or a source
      * @param last the result for the thing's last fix that was not late; 0 or less if there is none

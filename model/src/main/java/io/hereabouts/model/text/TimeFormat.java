@@ -26,9 +26,10 @@ public final class TimeFormat {
     public static final TimeFormat ISO = new TimeFormat("iso", true, IsoTimes::parse);
 
     /**
-     * Reads {@link #ISO} and times since 1970, and tells them apart by the number of digits. Up to 10 digits are seconds,
-     * 13 are milliseconds, 16 microseconds and 19 nanoseconds. A number of 14 or 17 digits is a date and a time of day,
-     * such as {@code 20240301101500}. Other numbers are refused, because {@code 240301101500} could mean several dates.
+     * Reads {@link #ISO} and times since 1970, and tells them apart by the number of digits. Up to 10 digits are
+     * seconds, 13 are milliseconds, 16 microseconds and 19 nanoseconds. A number of 14 or 17 digits is a date and a
+     * time of day, such as {@code 20240301101500}. Other numbers are refused, because {@code 240301101500} could mean
+     * several dates.
      */
     public static final TimeFormat AUTO =
             new TimeFormat("ISO 8601, or seconds or milliseconds since 1970", true, TimeFormat::byDigits);

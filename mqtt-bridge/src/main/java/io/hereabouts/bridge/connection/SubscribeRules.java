@@ -142,7 +142,7 @@ final class SubscribeRules {
         boolean shared = !subscribed.share().isNone();
         boolean status = SystemTopics.isStatus(filter.value()) && !shared;
         boolean membersOnly = client.isFieldEdge() && filter.equals(SystemTopics.ACCESS);
-        boolean events = TrackerTopics.isEventFilter(filter.value());
+        boolean events = TrackerTopics.mayMatchEvents(filter.value());
         if (filter.value().startsWith(SystemTopics.ROOT) && !status && !events && !membersOnly) {
             return new Refuse(
                     "reserved_topic",

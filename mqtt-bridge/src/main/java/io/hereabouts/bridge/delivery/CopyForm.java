@@ -18,10 +18,28 @@ import java.util.List;
  *
  * @param topicPrefix the prefix of a named subscription, including its last slash; otherwise empty
  * @param names the names that the client gave the matching subscriptions
- * @param events the values of the copy's {@code detect} user properties
+ * @param events the events that the copy reports in its {@code detect} user properties
  * @param redacted whether the client gets only the events, because it may not see the publication itself
  */
-public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<String> events, boolean redacted) {
+public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<NamedEvent> events, boolean redacted) {
+
+    /** An event, and the name that the client gave the subscription which has detected it. */
+    public record NamedEvent(Event event, String name) {
+
+        /** Reads the {@linkplain #text text} of an event from a stored queue. */
+        static NamedEvent parse(String text) {
+            int space = text.indexOf(' ');
+            if (space < 0) {
+                throw new IllegalArgumentException("expected an event and a name, found '" + text + "'");
+            }
+            return new NamedEvent(Event.parse(text.substring(0, space)), text.substring(space + 1));
+        }
+
+        /** The value of the user property {@code detect}, such as {@code enter depot}. */
+        String text() {
+            return event + " " + name;
+        }
+    }
 
     /** Whether MQTT can express the topic name with the prefix. */
     boolean fits(Message message) {
@@ -34,7 +52,7 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Str
      * with its fix. Only {@code inside} is repeated by each fix.
      */
     boolean reportsChange() {
-        return !events.isEmpty() && events.stream().anyMatch(event -> !event.startsWith(Event.INSIDE + " "));
+        return !events.isEmpty() && events.stream().anyMatch(each -> each.event() != Event.INSIDE);
     }
 
     /** The message as the client gets it. */
@@ -58,7 +76,9 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Str
         Publication whole = message.publication();
         String time = Timestamps.format(Fixes.timeOf(whole));
         ObjectNode payload = JsonNodeFactory.instance.objectNode();
-        events.stream().findFirst().ifPresent(event -> payload.put("event", event.split(" ", 2)[0]));
+        events.stream()
+                .findFirst()
+                .ifPresent(first -> payload.put("event", first.event().toString()));
         if (message.hasEntity()) {
             payload.put("entity", message.key());
         }

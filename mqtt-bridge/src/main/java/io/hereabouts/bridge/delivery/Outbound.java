@@ -90,8 +90,8 @@ public sealed interface Outbound {
                         name.kind() == NameKind.GEOFENCE_ID ? names.geofenceId() : names.neighborhoodId(),
                         name.value());
             }
-            for (String event : recipient.form().events()) {
-                each.accept(names.detect(), event);
+            for (CopyForm.NamedEvent event : recipient.form().events()) {
+                each.accept(names.detect(), event.text());
             }
             if (message.isSpatial() || recipient.form().redacted()) {
                 each.accept(names.publicationId(), publication.getPublicationId());

@@ -150,7 +150,9 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
                         ? List.of()
                         : List.of(group.neighborhood().value(), group.filter().text()),
                 recipient.form().topicPrefix(),
-                recipient.form().events(),
+                recipient.form().events().stream()
+                        .map(CopyForm.NamedEvent::text)
+                        .toList(),
                 recipient.form().redacted());
     }
 
@@ -173,6 +175,11 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
                                         ? null
                                         : new Group(
                                                 NeighborhoodId.of(group.get(0)), SubscribedFilter.parse(group.get(1))))
-                        .with(kind.getTopicPrefix(), List.copyOf(kind.getEvents()), kind.getRedacted()));
+                        .with(
+                                kind.getTopicPrefix(),
+                                kind.getEvents().stream()
+                                        .map(CopyForm.NamedEvent::parse)
+                                        .toList(),
+                                kind.getRedacted()));
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.delivery.CopyForm.NamedEvent;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.schemas.avro.NameKind;
@@ -35,7 +36,7 @@ public record Recipient(
     }
 
     /** Returns this recipient with events. A redacted copy names its subscriptions only in the events. */
-    Recipient with(String topicPrefix, List<String> events, boolean redacted) {
+    Recipient with(String topicPrefix, List<NamedEvent> events, boolean redacted) {
         return new Recipient(
                 client,
                 qos,

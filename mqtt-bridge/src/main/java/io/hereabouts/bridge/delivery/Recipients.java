@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.delivery.CopyForm.NamedEvent;
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -27,7 +28,7 @@ final class Recipients {
     private static final Comparator<Subscription> BY_STRENGTH = Comparator.comparingInt(
             each -> 2 * each.options().qos() + (each.options().retainAsPublished() ? 1 : 0));
 
-    private record Causes(List<Subscription> subscriptions, Set<String> events) {}
+    private record Causes(List<Subscription> subscriptions, Set<NamedEvent> events) {}
 
     private final Map<String, Causes> byPrefix = new LinkedHashMap<>(2);
     private boolean redacted = true;
@@ -56,7 +57,7 @@ final class Recipients {
             name = levels[0];
             prefix = TopicName.NAMED + name + "/" + detected.event() + "/";
         }
-        add(prefix, subscription).events.add(detected.event() + " " + name);
+        add(prefix, subscription).events.add(new NamedEvent(detected.event(), name));
         redacted = redacted && !detected.covered() && !mayReadTopic.getAsBoolean();
     }
 

@@ -46,7 +46,7 @@ public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named)
         if (levels.length == 1 || levels[1].isEmpty()) {
             throw new IllegalArgumentException("expected a topic filter, as in " + prefix + "/#");
         }
-        if ((levels[1].startsWith("$") && !TrackerTopics.isEventFilter(levels[1]))
+        if ((levels[1].startsWith("$") && !TrackerTopics.mayMatchEvents(levels[1]))
                 || levels[1].startsWith(TopicName.NAMED)) {
             throw new IllegalArgumentException("nobody may publish to " + levels[1]);
         }

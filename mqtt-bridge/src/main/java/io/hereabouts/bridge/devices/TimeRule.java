@@ -43,8 +43,8 @@ record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
     }
 
     /**
-     * Resolves a local time that comes twice, when daylight saving time ends, by the arrival of the message. With a fixed
-     * choice, the fixes of one of the two hours would be an hour late.
+     * Resolves a local time that comes twice, when daylight saving time ends, by the arrival of the message. With a
+     * fixed choice, the fixes of one of the two hours would be an hour late.
      */
     private static long nearest(ZonedDateTime time, long arrival) {
         long earlier = time.withEarlierOffsetAtOverlap().toInstant().toEpochMilli();

@@ -50,8 +50,8 @@ final class Detector {
     private final Map<Long, Integer> handles = new HashMap<>(2);
 
     /**
-     * The fences that detect {@code cross}. The detector needs its own index, because its last fix of a thing can differ
-     * from the group's.
+     * The fences that detect {@code cross}. The detector needs its own index, because its last fix of a thing can
+     * differ from the group's.
      */
     private final FenceIndex<Fence> withCross = new FenceIndex<>();
 
@@ -298,7 +298,9 @@ final class Detector {
         return trackBytes + (paysForSharedFixes() ? group.fixes.bytes() : 0);
     }
 
-    /** The oldest detector of a group is charged for the shared fixes, because it is the only one that uses them all. */
+    /**
+     * The oldest detector of a group is charged for the shared fixes, because it is the only one that uses them all.
+     */
     private boolean paysForSharedFixes() {
         return group.detectors.iterator().next() == this;
     }

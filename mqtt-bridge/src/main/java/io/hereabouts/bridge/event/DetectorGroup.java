@@ -22,10 +22,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The detectors of all sessions for one topic filter. The group finds the detectors that a fix concerns, without looking
- * at the others. A fix concerns a detector if it is near one of the detector's fences, if it may have crossed one, or if
- * the detector {@linkplain Track#followed follows} its thing. For all other detectors, the fix is recorded once in
- * {@link SharedFixes}. Confined to the edge loop.
+ * The detectors of all sessions for one topic filter. The group finds the detectors that a fix concerns, without
+ * looking at the others. A fix concerns a detector if it is near one of the detector's fences, if it may have crossed
+ * one, or if the detector {@linkplain Track#followed follows} its thing. For all other detectors, the fix is recorded
+ * once in {@link SharedFixes}. Confined to the edge loop.
  */
 final class DetectorGroup {
 

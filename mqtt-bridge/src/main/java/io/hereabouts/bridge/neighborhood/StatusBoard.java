@@ -100,7 +100,7 @@ final class StatusBoard {
     }
 
     private Stream<TopicFilter> filtersOf(String client) {
-        return subscriptions.toStatusesOf(client).stream().map(Subscription::topicFilter);
+        return subscriptions.statusSubscriptionsOf(client).stream().map(Subscription::topicFilter);
     }
 
     /** Discards the statuses of all neighborhoods except the given ones. */

@@ -48,7 +48,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     }
 
     private void send(String client, String topic, String neighborhoodId, byte[] json) {
-        List<Subscription> matching = subscriptions.table().toStatusesOf(client).stream()
+        List<Subscription> matching = subscriptions.table().statusSubscriptionsOf(client).stream()
                 .filter(each -> each.topicFilter().matches(topic))
                 .toList();
         var id = new UserProperty(config.names().neighborhoodId(), neighborhoodId);
@@ -133,7 +133,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     /** Statuses are not queued for an offline client, so it gets the current ones when it connects. */
     @Override
     public void connected(String client) {
-        if (!subscriptions.table().toStatusesOf(client).isEmpty()) {
+        if (!subscriptions.table().statusSubscriptionsOf(client).isEmpty()) {
             board.sendAll(client, topic -> true);
         }
     }

@@ -78,7 +78,7 @@ public record Subscription(
      */
     public boolean isRouted() {
         String filter = topicFilter.value();
-        return isConstrained() || !filter.startsWith("$") || TrackerTopics.isEventFilter(filter);
+        return isConstrained() || !filter.startsWith("$") || TrackerTopics.mayMatchEvents(filter);
     }
 
     /**
@@ -88,7 +88,7 @@ public record Subscription(
      */
     public boolean mayMatchStatuses() {
         String filter = topicFilter.value();
-        boolean spansStatusesAndEvents = TrackerTopics.isEventFilter(filter) && !TrackerTopics.isEvent(filter);
+        boolean spansStatusesAndEvents = TrackerTopics.mayMatchEvents(filter) && !TrackerTopics.isEvent(filter);
         return !isRouted()
                 || (spansStatusesAndEvents && !isConstrained() && !isShared() && !UplinkProtocol.isFieldEdge(client));
     }

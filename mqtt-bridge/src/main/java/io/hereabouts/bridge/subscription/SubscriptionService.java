@@ -170,7 +170,7 @@ public final class SubscriptionService {
     private void subscribe(String client, long connection, SubscribeQueue.Request batch) {
         if (sessions.isCurrent(client, connection)) {
             Set<Subscription.Key> dollarFilters = new HashSet<>();
-            table().toStatusesOf(client).forEach(served -> dollarFilters.add(served.key()));
+            table().statusSubscriptionsOf(client).forEach(served -> dollarFilters.add(served.key()));
             List<Attempt> attempts = new ArrayList<>();
             batch.wanted().forEach(each -> attempts.add(beginWithinLimit(each, dollarFilters)));
             whenDecided(attempts, matches -> commit(client, attempts, matches, batch.suback()));

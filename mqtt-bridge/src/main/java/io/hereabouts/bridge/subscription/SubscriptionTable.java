@@ -359,7 +359,7 @@ public final class SubscriptionTable {
     }
 
     /** The client's subscriptions that {@linkplain Subscription#mayMatchStatuses may match statuses}; a view. */
-    public Collection<Subscription> toStatusesOf(String client) {
+    public Collection<Subscription> statusSubscriptionsOf(String client) {
         return toStatuses.getOrDefault(client, Set.of());
     }
 

@@ -43,8 +43,8 @@ import picocli.CommandLine.Option;
 
 /**
  * Compares a geofence collection with {@code detect} subscriptions and with a larger collection, and measures what the
- * tracker costs other deliveries. Three stacks take turns, so that each ratio comes from neighboring rounds: one without
- * a tracker, and one for each size of the collection.
+ * tracker costs other deliveries. Three stacks take turns, so that each ratio comes from neighboring rounds: one
+ * without a tracker, and one for each size of the collection.
  */
 @Command(
         name = "tracker",

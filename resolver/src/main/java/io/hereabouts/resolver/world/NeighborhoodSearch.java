@@ -38,7 +38,8 @@ public final class NeighborhoodSearch {
     /**
      * What the descriptor means in this world. May be asked again, in the time that is left.
      *
-     * @throws UnresolvableException if a reference is unknown or has no geometry and is to be refused, or a limit is exceeded
+     * @throws UnresolvableException if a reference is unknown or has no geometry and is to be refused, or a limit is
+     *     exceeded
      */
     public <X extends Exception> Resolution in(WorldView<X> world) throws X, UnresolvableException {
         ReferenceGeometries held = new ReferenceGeometries();

@@ -116,7 +116,7 @@ public final class WatchedFile<T> implements AutoCloseable {
     private void refuse(String why) {
         if (!why.equals(lastProblem)) {
             lastProblem = why;
-            LOG.error("{} {} is not used, what it said before holds: {}", setting, path, why);
+            LOG.error("Refused {} {}; the last valid version stays in effect: {}", setting, path, why);
             counter.accept("refused");
         }
     }

@@ -31,7 +31,8 @@ import java.util.regex.Pattern;
 
 /**
  * The part of CEL that users may write, for one set of variables and one result type. It has no comprehensions and only
- * small, constant regular expressions, so evaluation takes time in proportion to the size of the variables. Thread-safe.
+ * small, constant regular expressions, so evaluation takes time in proportion to the size of the variables.
+ * Thread-safe.
  */
 final class Language {
 
@@ -156,7 +157,9 @@ final class Language {
         return cel;
     }
 
-    /** @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column */
+    /**
+     * @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column
+     */
     Compiled compile(String expression) {
         if (expression.length() > MAX_LENGTH) {
             throw invalid(-1, "has " + expression.length() + " characters, the limit is " + MAX_LENGTH);

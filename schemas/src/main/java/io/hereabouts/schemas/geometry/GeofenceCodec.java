@@ -190,7 +190,8 @@ public final class GeofenceCodec {
      * Reads the payload of a PUBLISH to {@code hereabouts/location}: nothing, what {@link #readLocation} reads, or a
      * message of OwnTracks.
      *
-     * @return empty for a message of OwnTracks that is about something else, or that has {@linkplain Location#isNoFix no fix}
+     * @return empty for a message of OwnTracks that is about something else, or that has {@linkplain Location#isNoFix
+     *     no fix}
      */
     public static Optional<Report> readReport(String payload) {
         if (payload.isEmpty()) {

@@ -20,10 +20,10 @@ public final class TrackerTopics {
     }
 
     /**
-     * Whether a valid topic filter is one for events: it is below {@link #EVENTS}, or has a wildcard in place of the
+     * Whether a valid topic filter may match events: it is below {@link #EVENTS}, or has a wildcard in place of the
      * level {@code events}, as {@code $hereabouts/#} does.
      */
-    public static boolean isEventFilter(String topicFilter) {
+    public static boolean mayMatchEvents(String topicFilter) {
         return isEvent(topicFilter) || topicFilter.equals("$hereabouts/#") || topicFilter.startsWith("$hereabouts/+/");
     }
 }

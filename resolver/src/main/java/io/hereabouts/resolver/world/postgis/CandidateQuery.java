@@ -21,8 +21,8 @@ import org.locationtech.jts.geom.Envelope;
 final class CandidateQuery {
 
     /**
-     * A larger geometry, or larger properties, are null in the rows of candidates, so that the number of rows bounds the
-     * memory that they take.
+     * A larger geometry, or larger properties, are null in the rows of candidates, so that the number of rows bounds
+     * the memory that they take.
      */
     private static final int MAX_BYTES = 2_000;
 
