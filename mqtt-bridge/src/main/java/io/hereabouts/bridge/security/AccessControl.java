@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ public final class AccessControl implements AutoCloseable {
 
     private final InstantSource clock;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicLong version = new AtomicLong();
     private volatile Set<String> tokenKeys = Set.of();
 
     private AccessControl(
@@ -79,6 +81,7 @@ public final class AccessControl implements AutoCloseable {
     }
 
     private synchronized void notifyListeners() {
+        version.incrementAndGet();
         listeners.forEach(Runnable::run);
     }
 
@@ -125,6 +128,14 @@ public final class AccessControl implements AutoCloseable {
             }
             callback.accept(outcome);
         });
+    }
+
+    /**
+     * A number that grows whenever a changed file or changed token keys have come into force. A result of
+     * {@link #reauthorize} may be cached as long as the number that was read before it stays the same.
+     */
+    public long version() {
+        return version.get();
     }
 
     /** The current ACL of a client that was admitted earlier; empty if it would not be admitted any more. */

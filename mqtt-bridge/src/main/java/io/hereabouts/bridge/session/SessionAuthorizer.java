@@ -6,6 +6,7 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.security.AccessControl;
+import io.hereabouts.bridge.security.Acl;
 import io.hereabouts.bridge.security.Admission;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.Subscription;
@@ -109,9 +110,23 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         security.access().ifPresent(access -> table.setGrants(client, new SessionGrants(access, client, stored)));
     }
 
-    /** @param stored null if the session's client has to connect first; until then, the session has no grants */
-    private record SessionGrants(AccessControl access, String client, @Nullable StoredAdmission stored)
-            implements ClientAttributes.Grants {
+    private static final class SessionGrants implements ClientAttributes.Grants {
+        private final AccessControl access;
+        private final String client;
+        private final @Nullable StoredAdmission stored;
+
+        /** Cached, because each exit or cross needs it. Null if the client would not be admitted any more. */
+        private @Nullable Acl acl;
+
+        /** The {@linkplain AccessControl#version version} that the ACL was derived from; -1 before the first use. */
+        private long aclVersion = -1;
+
+        /** @param stored null if the session's client has to connect first; until then, the session has no grants */
+        SessionGrants(AccessControl access, String client, @Nullable StoredAdmission stored) {
+            this.access = access;
+            this.client = client;
+            this.stored = stored;
+        }
 
         @Override
         public boolean mayInspect(NeighborhoodId neighborhood) {
@@ -120,10 +135,12 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
         @Override
         public boolean mayReadTopic(String topic) {
-            return stored != null
-                    && access.reauthorize(Admission.of(client, stored))
-                            .filter(acl -> acl.mayReadTopic(topic))
-                            .isPresent();
+            long version = access.version();
+            if (stored != null && version != aclVersion) {
+                acl = access.reauthorize(Admission.of(client, stored)).orElse(null);
+                aclVersion = version;
+            }
+            return acl != null && acl.mayReadTopic(topic);
         }
     }
 
