@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -101,7 +102,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     private void start(TopicCatalogue topics) throws InterruptedException {
         long lost = groups.offsets(topics).values().stream()
-                .mapToLong(TrackerGroups.Offsets::lost)
+                .mapToLong(ConsumerGroups.Offsets::lost)
                 .sum();
         if (lost > 0) {
             LOG.error(

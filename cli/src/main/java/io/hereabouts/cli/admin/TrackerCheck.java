@@ -2,14 +2,11 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.Plural;
-import io.hereabouts.runtime.kafka.GroupLag;
+import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import java.util.List;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
  * The check {@code tracker} of {@code doctor}. It reads the trackers' consumer groups, because a test publication would
@@ -41,29 +38,20 @@ final class TrackerCheck {
         try (TopicAdmin topicAdmin = new TopicAdmin(kafka, configured);
                 Admin admin = Admin.create(kafka.base("hereabouts-doctor"))) {
             TopicCatalogue topics = topicAdmin.currentCatalogue();
-            String group = topics.trackerGroup();
-            int threads;
-            try {
-                threads = admin.describeConsumerGroups(List.of(group))
-                        .describedGroups()
-                        .get(group)
-                        .get()
-                        .members()
-                        .size();
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof GroupIdNotFoundException)) {
-                    throw e;
-                }
+            ConsumerGroups groups = new ConsumerGroups(admin);
+            ConsumerGroups.Trackers trackers = groups.trackers(topics);
+            if (trackers.members().isEmpty()) {
                 stateIfRead = Check.State.SKIPPED;
                 return "none has run; start 'hereabouts tracker' if you want latest state and events";
             }
-            long publications = GroupLag.of(admin, group, topics.publications());
-            long events = GroupLag.of(admin, topics.eventForwarderGroup(), topics.events());
+            int threads = trackers.members().getAsInt();
+            long publications = trackers.lag();
+            long events = groups.lag(topics.eventForwarderGroup(), topics.events());
             String lag = "lag of " + publications + " in publications and " + events + " in events";
             if (threads == 0) {
                 throw new FailedException(
                         "no tracker is running, " + lag + "; start 'hereabouts tracker', or delete the"
-                                + " consumer group " + group + " if you no longer use the tracker");
+                                + " consumer group " + trackers.group() + " if you no longer use the tracker");
             }
             String summary = Plural.of(threads, "stream thread", "stream threads") + ", " + lag;
             if (Math.max(publications, events) > MAX_LAG) {

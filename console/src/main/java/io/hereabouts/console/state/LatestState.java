@@ -1,5 +1,6 @@
 package io.hereabouts.console.state;
 
+import io.hereabouts.runtime.kafka.ConsumerGroups;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -157,18 +158,18 @@ public final class LatestState implements AutoCloseable {
 
     private ObjectNode behind(List<String> warnings) throws InterruptedException {
         ObjectNode behind = JsonNodeFactory.instance.objectNode();
-        Optional<TrackerLag.Status> status = trackers.status();
+        Optional<ConsumerGroups.Trackers> status = trackers.status();
         Optional<String> outage = follower.outage();
         if (status.isEmpty() || outage.isPresent()) {
             warnings.add("the state may be outdated: "
                     + outage.orElse("Kafka does not answer about the consumer group of the trackers"));
             return behind.put("tracker", "unknown").putNull("records");
         }
-        if (!status.get().isRunning()) {
+        if (!status.get().areRunning()) {
             warnings.add(NO_TRACKER);
         }
-        return behind.put("tracker", status.get().isRunning() ? "running" : "stopped")
-                .put("records", status.get().publications() + follower.lag());
+        return behind.put("tracker", status.get().areRunning() ? "running" : "stopped")
+                .put("records", status.get().lag() + follower.lag());
     }
 
     private static ObjectNode complete(ObjectNode answer, ObjectNode behind, List<String> warnings) {

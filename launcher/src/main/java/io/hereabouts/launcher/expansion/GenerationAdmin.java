@@ -1,6 +1,8 @@
 package io.hereabouts.launcher.expansion;
 
+import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
@@ -19,15 +21,12 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -36,7 +35,6 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,35 +46,22 @@ final class GenerationAdmin implements AutoCloseable {
 
     private final KafkaConnection kafka;
     private final Admin admin;
+    private final ConsumerGroups consumerGroups;
 
     GenerationAdmin(KafkaConnection kafka) {
         this.kafka = kafka;
         this.admin = Admin.create(kafka.base("hereabouts-expand"));
+        this.consumerGroups = new ConsumerGroups(admin);
     }
 
     /** Whether the members of the group have divided its partitions among themselves. */
     boolean isStable(String group) throws ExecutionException, InterruptedException {
-        ConsumerGroupDescription found = describe(group);
-        return found != null
-                && found.groupState() == GroupState.STABLE
-                && !found.members().isEmpty();
+        return consumerGroups.isStable(group);
     }
 
     /** Whether nobody is in the group any more. */
     boolean isEmpty(String group) throws ExecutionException, InterruptedException {
-        ConsumerGroupDescription found = describe(group);
-        return found == null || found.members().isEmpty();
-    }
-
-    private @Nullable ConsumerGroupDescription describe(String group) throws ExecutionException, InterruptedException {
-        try {
-            return admin.describeConsumerGroups(List.of(group)).all().get().get(group);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof GroupIdNotFoundException) {
-                return null;
-            }
-            throw e;
-        }
+        return consumerGroups.members(group).orElse(0) == 0;
     }
 
     /** The end of each partition of {@code publications}. */
@@ -91,17 +76,9 @@ final class GenerationAdmin implements AutoCloseable {
         return ends;
     }
 
-    /** How many records before these ends the group has not committed. */
-    long lag(String group, Map<TopicPartition, Long> ends) throws ExecutionException, InterruptedException {
-        Map<TopicPartition, OffsetAndMetadata> committed = admin.listConsumerGroupOffsets(group)
-                .partitionsToOffsetAndMetadata()
-                .get();
-        long sum = 0;
-        for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
-            OffsetAndMetadata at = committed.get(end.getKey());
-            sum += Math.max(0, end.getValue() - (at == null ? 0 : at.offset()));
-        }
-        return sum;
+    /** How many publications of a generation the group has not committed. */
+    long lag(String group, TopicCatalogue topics) throws ExecutionException, InterruptedException {
+        return consumerGroups.lag(group, topics.publications());
     }
 
     /**
@@ -153,11 +130,7 @@ final class GenerationAdmin implements AutoCloseable {
 
     /** How many partitions a Kafka topic has; empty if the topic does not exist. */
     OptionalInt partitionsOf(String topic) throws ExecutionException, InterruptedException {
-        return admin.listTopics().names().get().contains(topic)
-                ? admin.describeTopics(List.of(topic)).allTopicNames().get().values().stream()
-                        .mapToInt(description -> description.partitions().size())
-                        .findFirst()
-                : OptionalInt.empty();
+        return TopicAdmin.partitionsOf(admin, topic).map(OptionalInt::of).orElse(OptionalInt.empty());
     }
 
     /** Whether any of these groups exists, with members or without. */

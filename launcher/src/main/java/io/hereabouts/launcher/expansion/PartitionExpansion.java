@@ -195,9 +195,8 @@ public final class PartitionExpansion implements AutoCloseable {
             awaitQuiescence(old);
             admin.closeForWrites(old);
             progress.accept(old.publications() + " takes no more writes");
-            Map<TopicPartition, Long> ends = admin.ends(old);
             String group = wiring.router().at(now.current()).group();
-            await("what is in " + old.publications() + " to be routed", () -> admin.lag(group, ends) == 0);
+            await("what is in " + old.publications() + " to be routed", () -> admin.lag(group, old) == 0);
         }
         Generations completed = now.completed();
         GenerationsTopic.write(wiring.kafka(), topics, completed);

@@ -15,7 +15,7 @@ import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.TempDirectory;
-import io.hereabouts.runtime.kafka.GroupLag;
+import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -261,10 +261,10 @@ final class TrackerBenchmark extends Benchmark {
         void awaitTracker() throws MeasurementException, InterruptedException {
             long end = System.nanoTime() + TRACKER_TIMEOUT.toNanos();
             try {
-                while (GroupLag.of(
-                                admin,
-                                wiring.topics().trackerGroup(),
-                                wiring.topics().publications())
+                while (new ConsumerGroups(admin)
+                                .lag(
+                                        wiring.topics().trackerGroup(),
+                                        wiring.topics().publications())
                         > 0) {
                     if (System.nanoTime() - end > 0) {
                         throw new MeasurementException(

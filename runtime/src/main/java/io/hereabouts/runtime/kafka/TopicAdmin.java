@@ -2,6 +2,7 @@ package io.hereabouts.runtime.kafka;
 
 import static java.util.Objects.requireNonNull;
 
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
@@ -94,7 +95,7 @@ public final class TopicAdmin implements AutoCloseable {
     public List<String> check(Collection<TopicSpec> topics) throws InterruptedException, ExecutionException {
         List<String> problems = new ArrayList<>();
         for (TopicSpec topic : topics) {
-            Optional<TopicDescription> found = describe(topic.name());
+            Optional<TopicDescription> found = describe(admin, topic.name());
             if (found.isEmpty()) {
                 problems.add(topic.name() + ": missing; create it with 'hereabouts topics init'");
                 continue;
@@ -119,10 +120,34 @@ public final class TopicAdmin implements AutoCloseable {
 
     /** How many partitions the topic has; empty if it does not exist. */
     public Optional<Integer> partitionsOf(String topic) throws InterruptedException, ExecutionException {
-        return describe(topic).map(d -> d.partitions().size());
+        return partitionsOf(admin, topic);
     }
 
-    private Optional<TopicDescription> describe(String topic) throws InterruptedException, ExecutionException {
+    /** As {@link #partitionsOf(String)}, for a caller that has an admin client. Thread-safe. */
+    public static Optional<Integer> partitionsOf(Admin admin, String topic)
+            throws InterruptedException, ExecutionException {
+        return describe(admin, topic).map(d -> d.partitions().size());
+    }
+
+    /**
+     * Returns the oldest generation whose publications still exist. That is the current generation, except at the end
+     * of a partition expansion. Thread-safe.
+     */
+    public static TopicCatalogue oldestGeneration(Admin admin, TopicCatalogue current)
+            throws InterruptedException, ExecutionException {
+        for (int number = 1; number < current.generation().number(); number++) {
+            // The names of a generation do not depend on its number of partitions.
+            Optional<Integer> partitions =
+                    partitionsOf(admin, current.at(new Generation(number, 1)).publications());
+            if (partitions.isPresent()) {
+                return current.at(new Generation(number, partitions.get()));
+            }
+        }
+        return current;
+    }
+
+    private static Optional<TopicDescription> describe(Admin admin, String topic)
+            throws InterruptedException, ExecutionException {
         try {
             return Optional.ofNullable(
                     admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic));
@@ -145,7 +170,7 @@ public final class TopicAdmin implements AutoCloseable {
                 .toList();
     }
 
-    private static List<TopicPartition> partitions(String topic, int count) {
+    static List<TopicPartition> partitions(String topic, int count) {
         return IntStream.range(0, count)
                 .mapToObj(p -> new TopicPartition(topic, p))
                 .toList();

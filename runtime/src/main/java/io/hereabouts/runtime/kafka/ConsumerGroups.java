@@ -1,0 +1,151 @@
+package io.hereabouts.runtime.kafka;
+
+import static java.util.Objects.requireNonNull;
+
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * Reads the members and the lag of consumer groups, from outside the groups. Every method blocks, and throws an
+ * {@link ExecutionException} if Kafka does not answer or a Kafka topic does not exist. Thread-safe.
+ */
+public final class ConsumerGroups {
+
+    /**
+     * The offsets of a group in one partition.
+     *
+     * @param start the offset of the first record that Kafka still has
+     * @param committed the committed offset of the group; -1 if the group has committed none
+     * @param end the offset after the last record
+     */
+    public record Offsets(long start, long committed, long end) {
+
+        /** The offset that the group reads next. */
+        public long position() {
+            return Math.max(start, committed);
+        }
+
+        /** How many offsets the group has yet to commit. */
+        public long lag() {
+            return Math.max(0, end - position());
+        }
+
+        /** How many records Kafka has deleted before the group read them. */
+        public long lost() {
+            return committed < 0 ? 0 : Math.max(0, start - committed);
+        }
+    }
+
+    /**
+     * The progress of the trackers.
+     *
+     * @param group the consumer group that the trackers have to work in now
+     * @param members the number of stream threads in that group; empty if the group does not exist
+     * @param lag the number of publications that the trackers have not committed
+     */
+    public record Trackers(String group, OptionalInt members, long lag) {
+
+        public boolean areRunning() {
+            return members.orElse(0) > 0;
+        }
+    }
+
+    private final Admin admin;
+
+    /** @param admin stays the caller's to close */
+    public ConsumerGroups(Admin admin) {
+        this.admin = admin;
+    }
+
+    /** The number of members of a group; empty if the group does not exist. */
+    public OptionalInt members(String group) throws ExecutionException, InterruptedException {
+        return describe(group).stream()
+                .mapToInt(found -> found.members().size())
+                .findFirst();
+    }
+
+    /** Whether a group has members, and they have divided the partitions among themselves. */
+    public boolean isStable(String group) throws ExecutionException, InterruptedException {
+        return describe(group)
+                .filter(found -> found.groupState() == GroupState.STABLE
+                        && !found.members().isEmpty())
+                .isPresent();
+    }
+
+    private Optional<ConsumerGroupDescription> describe(String group) throws ExecutionException, InterruptedException {
+        try {
+            return Optional.ofNullable(
+                    admin.describeConsumerGroups(List.of(group)).all().get().get(group));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof GroupIdNotFoundException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Returns the lag of a group in a Kafka topic, summed over all partitions. A partition without a committed offset
+     * counts from its first record. Transaction markers have offsets too, so the lag of an idle group on a
+     * transactional Kafka topic can be 1 for each partition.
+     */
+    public long lag(String group, String topic) throws ExecutionException, InterruptedException {
+        return offsets(group, topic).values().stream().mapToLong(Offsets::lag).sum();
+    }
+
+    /** Returns the offsets of a group in a Kafka topic, by partition. */
+    public Map<Integer, Offsets> offsets(String group, String topic) throws ExecutionException, InterruptedException {
+        int count = TopicAdmin.partitionsOf(admin, topic)
+                .orElseThrow(() -> new ExecutionException(
+                        new UnknownTopicOrPartitionException("Kafka topic " + topic + " does not exist")));
+        List<TopicPartition> partitions = TopicAdmin.partitions(topic, count);
+        Map<TopicPartition, OffsetAndMetadata> committed = admin.listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .get();
+        Map<TopicPartition, ListOffsetsResultInfo> starts = list(partitions, OffsetSpec.earliest());
+        Map<Integer, Offsets> offsets = new HashMap<>();
+        list(partitions, OffsetSpec.latest()).forEach((partition, end) -> {
+            OffsetAndMetadata commit = committed.get(partition);
+            long start = requireNonNull(starts.get(partition)).offset();
+            offsets.put(partition.partition(), new Offsets(start, commit == null ? -1 : commit.offset(), end.offset()));
+        });
+        return offsets;
+    }
+
+    private Map<TopicPartition, ListOffsetsResultInfo> list(List<TopicPartition> partitions, OffsetSpec spec)
+            throws ExecutionException, InterruptedException {
+        return admin.listOffsets(partitions.stream().collect(Collectors.toMap(each -> each, each -> spec)))
+                .all()
+                .get();
+    }
+
+    /**
+     * Returns the progress of the trackers. At the end of a partition expansion, the trackers still work in the group
+     * of the {@linkplain TopicAdmin#oldestGeneration old generation}, and the lag includes both generations.
+     *
+     * @param current the catalogue in the current generation
+     */
+    public Trackers trackers(TopicCatalogue current) throws ExecutionException, InterruptedException {
+        TopicCatalogue oldest = TopicAdmin.oldestGeneration(admin, current);
+        long lag = lag(oldest.trackerGroup(), oldest.publications());
+        if (!oldest.equals(current)) {
+            lag += lag(current.trackerGroup(), current.publications());
+        }
+        return new Trackers(oldest.trackerGroup(), members(oldest.trackerGroup()), lag);
+    }
+}
