@@ -1,6 +1,5 @@
 package io.hereabouts.console.state;
 
-import io.hereabouts.runtime.kafka.ConsumerGroups;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,6 +13,7 @@ import io.hereabouts.replay.kafka.KafkaPublicationSink;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Started;
@@ -35,10 +35,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers questions about the latest state of entities from memory, as GeoJSON, and makes the tracker forget entities.
+ * Answers queries about the latest state of entities from memory, as GeoJSON, and makes the tracker forget entities.
  * The JSON trees contain JTS geometries. Thread-safe.
  *
- * <p>The state is loaded in the background. Until it is complete, an answer would omit entities, so a question waits
+ * <p>The state is loaded in the background. Until it is complete, an answer would omit entities, so a query waits
  * for five seconds, and is then refused by an {@link HttpStatusException} with status 503.
  */
 public final class LatestState implements AutoCloseable {
@@ -52,6 +52,7 @@ public final class LatestState implements AutoCloseable {
 
     private static final String NO_TRACKER =
             "no tracker is running, so the state is not updated; start one with 'hereabouts tracker'";
+    private static final String NO_WORLD = "categories and fixed places may be missing or outdated: ";
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
@@ -101,10 +102,15 @@ public final class LatestState implements AutoCloseable {
     public ObjectNode feature(EntityId id) throws InterruptedException {
         List<String> warnings = new ArrayList<>();
         ObjectNode behind = prepare(warnings);
-        TrackedEntity entity = table.byId().get(id.value());
+        StateRow entity = table.byId().get(id.value());
         if (entity == null) {
             warnings.add(0, "entity '" + id + "' has no state");
             throw new HttpStatusException(404, String.join("; ", warnings));
+        }
+        try {
+            entity = join.joined(entity);
+        } catch (WorldUnavailableException e) {
+            warnings.add(NO_WORLD + e.getMessage());
         }
         return complete(StateFeatures.of(entity, OptionalDouble.empty()), behind, warnings);
     }
@@ -120,6 +126,11 @@ public final class LatestState implements AutoCloseable {
         StateQuery query = parser.parse(descriptor, Instant.now());
         List<String> warnings = new ArrayList<>();
         ObjectNode behind = prepare(warnings);
+        try {
+            join.update();
+        } catch (WorldUnavailableException e) {
+            warnings.add(NO_WORLD + e.getMessage());
+        }
         Page page;
         try {
             page = query.run(table, deadline());
@@ -138,7 +149,7 @@ public final class LatestState implements AutoCloseable {
         return complete(collection, behind, warnings);
     }
 
-    /** Makes the table ready for a question, adds warnings about its age, and returns how far it is behind. */
+    /** Waits until the table is loaded, adds warnings about its age, and returns how far it is behind. */
     private ObjectNode prepare(List<String> warnings) throws InterruptedException {
         if (!follower.awaitLoaded(LOAD_TIMEOUT)) {
             throw new HttpStatusException(
@@ -147,13 +158,7 @@ public final class LatestState implements AutoCloseable {
                             .orElseGet(() -> "the console is still loading Kafka topic " + topics.state() + ", with "
                                     + follower.lag() + " records to go; try again later"));
         }
-        ObjectNode behind = behind(warnings);
-        try {
-            join.update();
-        } catch (WorldUnavailableException e) {
-            warnings.add("categories and fixed places may be missing or outdated: " + e.getMessage());
-        }
-        return behind;
+        return behind(warnings);
     }
 
     private ObjectNode behind(List<String> warnings) throws InterruptedException {
@@ -182,8 +187,8 @@ public final class LatestState implements AutoCloseable {
         long end = System.nanoTime() + SEARCH_TIMEOUT.toNanos();
         return steps -> {
             if (System.nanoTime() - end > 0) {
-                throw new TooComplexException("the search found nothing within " + SEARCH_TIMEOUT.toSeconds()
-                        + " s; limit it by within or bbox, or use a simpler geofence or filter");
+                throw new TooComplexException("Timed out after " + SEARCH_TIMEOUT.toSeconds()
+                        + " s searching the state; narrow the query with within or bbox");
             }
         };
     }

@@ -20,10 +20,10 @@ public record Page(List<Match> matches, @Nullable Cursor next) {
     /** An entity that a query has found. Immutable. */
     public static final class Match {
 
-        private final TrackedEntity entity;
+        private final StateRow entity;
         private final OptionalDouble metres;
 
-        Match(TrackedEntity entity, OptionalDouble metres) {
+        Match(StateRow entity, OptionalDouble metres) {
             this.entity = entity;
             this.metres = metres;
         }
@@ -38,7 +38,7 @@ public record Page(List<Match> matches, @Nullable Cursor next) {
             return metres;
         }
 
-        TrackedEntity entity() {
+        StateRow entity() {
             return entity;
         }
     }

@@ -34,21 +34,21 @@ final class PlaceIndex {
     /** The further levels divide the entities of one cell by their serial numbers, so that leaves stay small. */
     private static final int LEVELS = SPATIAL_LEVELS + Short.SIZE / 2;
 
-    private static final TrackedEntity[] NO_ENTITIES = {};
+    private static final StateRow[] NO_ENTITIES = {};
     private static final PlaceIndex[] NO_CHILDREN = {};
 
     static final PlaceIndex EMPTY = new PlaceIndex(NO_ENTITIES);
 
-    private final TrackedEntity[] entities;
+    private final StateRow[] entities;
     private final PlaceIndex[] children;
     private final Envelope box = new Envelope();
     private final int size;
 
-    private PlaceIndex(TrackedEntity[] entities) {
+    private PlaceIndex(StateRow[] entities) {
         this.entities = entities;
         this.children = NO_CHILDREN;
         this.size = entities.length;
-        for (TrackedEntity entity : entities) {
+        for (StateRow entity : entities) {
             box.expandToInclude(entity.box());
         }
     }
@@ -65,26 +65,26 @@ final class PlaceIndex {
     }
 
     /** Returns an index that also has this entity, unless the entity has no place. */
-    PlaceIndex with(TrackedEntity entity) {
+    PlaceIndex with(StateRow entity) {
         return entity.hasPlace() ? with(entity, path(entity), 0) : this;
     }
 
     /** Returns an index without this very object. */
-    PlaceIndex without(TrackedEntity entity) {
+    PlaceIndex without(StateRow entity) {
         return entity.hasPlace() ? without(entity, path(entity), 0) : this;
     }
 
-    private PlaceIndex with(TrackedEntity entity, long path, int level) {
+    private PlaceIndex with(StateRow entity, long path, int level) {
         if (children.length > 0) {
             int quadrant = quadrant(path, level);
             return replacing(quadrant, children[quadrant].with(entity, path, level + 1));
         }
-        TrackedEntity[] all = Arrays.copyOf(entities, size + 1);
+        StateRow[] all = Arrays.copyOf(entities, size + 1);
         all[size] = entity;
         return of(all, level);
     }
 
-    private static PlaceIndex of(TrackedEntity[] entities, int level) {
+    private static PlaceIndex of(StateRow[] entities, int level) {
         if (entities.length == 0) {
             return EMPTY;
         }
@@ -97,18 +97,18 @@ final class PlaceIndex {
                 quadrant -> of(
                         Stream.of(entities)
                                 .filter(entity -> quadrant(path(entity), level) == quadrant)
-                                .toArray(TrackedEntity[]::new),
+                                .toArray(StateRow[]::new),
                         level + 1));
         return new PlaceIndex(children);
     }
 
-    private PlaceIndex without(TrackedEntity entity, long path, int level) {
+    private PlaceIndex without(StateRow entity, long path, int level) {
         if (size > LEAF_CAPACITY / 2 && children.length > 0) {
             int quadrant = quadrant(path, level);
             return replacing(quadrant, children[quadrant].without(entity, path, level + 1));
         }
         // This is a leaf, or a subtree that has become small enough to be one.
-        List<TrackedEntity> rest = new ArrayList<>(size);
+        List<StateRow> rest = new ArrayList<>(size);
         collect(any -> true, size, rest);
         rest.remove(entity);
         return of(rest.toArray(NO_ENTITIES), level);
@@ -121,7 +121,7 @@ final class PlaceIndex {
     }
 
     /** The quadrant of the entity at each level, two bits for each, beginning with the highest bits. */
-    private static long path(TrackedEntity entity) {
+    private static long path(StateRow entity) {
         Coordinate center = entity.box().centre();
         int column = cell((center.x + 180) / 360);
         int row = cell((center.y + 90) / 180);
@@ -148,17 +148,17 @@ final class PlaceIndex {
      * @param boxTest must also pass every box that contains a box that passes
      * @return empty if there are more than {@code limit} such entities
      */
-    Optional<List<TrackedEntity>> candidates(Predicate<Envelope> boxTest, int limit) {
-        List<TrackedEntity> found = new ArrayList<>();
+    Optional<List<StateRow>> candidates(Predicate<Envelope> boxTest, int limit) {
+        List<StateRow> found = new ArrayList<>();
         collect(boxTest, limit, found);
         return found.size() > limit ? Optional.empty() : Optional.of(found);
     }
 
-    private void collect(Predicate<Envelope> boxTest, int limit, List<TrackedEntity> found) {
+    private void collect(Predicate<Envelope> boxTest, int limit, List<StateRow> found) {
         if (size == 0 || found.size() > limit || !boxTest.test(box)) {
             return;
         }
-        for (TrackedEntity entity : entities) {
+        for (StateRow entity : entities) {
             if (boxTest.test(entity.box())) {
                 found.add(entity);
             }
@@ -172,7 +172,7 @@ final class PlaceIndex {
     interface Neighbors {
 
         /** Returns false to end the search. */
-        boolean accept(TrackedEntity entity, double metres);
+        boolean accept(StateRow entity, double metres);
     }
 
     /**
@@ -185,7 +185,7 @@ final class PlaceIndex {
     void nearest(
             Location origin,
             Predicate<Envelope> boxTest,
-            Predicate<TrackedEntity> test,
+            Predicate<StateRow> test,
             WorkBudget budget,
             Neighbors neighbors) {
         Distances distances = new Distances(origin, budget);
@@ -193,7 +193,7 @@ final class PlaceIndex {
         queue.add(new Pending(0, this, null, false));
         while (!queue.isEmpty()) {
             Pending next = queue.remove();
-            TrackedEntity entity = next.entity();
+            StateRow entity = next.entity();
             if (entity == null) {
                 next.node().expand(distances, boxTest, test, queue);
             } else if (!next.isExact()) {
@@ -205,13 +205,13 @@ final class PlaceIndex {
     }
 
     private void expand(
-            Distances distances, Predicate<Envelope> boxTest, Predicate<TrackedEntity> test, Queue<Pending> queue) {
+            Distances distances, Predicate<Envelope> boxTest, Predicate<StateRow> test, Queue<Pending> queue) {
         for (PlaceIndex child : children) {
             if (child.size > 0 && boxTest.test(child.box)) {
                 queue.add(new Pending(distances.atLeast(child.box), child, null, false));
             }
         }
-        for (TrackedEntity entity : entities) {
+        for (StateRow entity : entities) {
             if (test.test(entity)) {
                 // The distance to a line or an area is expensive, so it is computed only when that entity is next.
                 Location point = entity.point();
@@ -226,7 +226,7 @@ final class PlaceIndex {
      *
      * @param metres the distance if {@code isExact}, or else a lower bound of it
      */
-    private record Pending(double metres, PlaceIndex node, @Nullable TrackedEntity entity, boolean isExact) {
+    private record Pending(double metres, PlaceIndex node, @Nullable StateRow entity, boolean isExact) {
 
         static final Comparator<Pending> ORDER = Comparator.comparingDouble(Pending::metres)
                 .thenComparing(Pending::isExact)

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -48,9 +47,6 @@ public final class QueryParser {
     public static final int MAX_LIMIT = 10_000;
 
     private static final int DEFAULT_LIMIT = 100;
-
-    /** Finds the variable {@code properties}, but not a field or a quoted key with that name. */
-    private static final Pattern PROPERTIES = Pattern.compile("(?<![\\w.'\"])properties\\b");
 
     private final Map<String, String> parameters;
     private final Caller caller;
@@ -113,10 +109,11 @@ public final class QueryParser {
     }
 
     private Selection.Filter filter(String expression) {
-        if (PROPERTIES.matcher(expression).find()) {
+        ContentFilter filter = ContentFilter.compile(expression);
+        if (filter.readsProperties()) {
             caller.require(Permission.READ_WORLD);
         }
-        return new Selection.Filter(ContentFilter.compile(expression), caller.may(Permission.READ_WORLD));
+        return new Selection.Filter(filter, caller.may(Permission.READ_WORLD));
     }
 
     private Area area(Geofence geofence, @Nullable Location origin) throws WorldUnavailableException {

@@ -62,7 +62,7 @@ final class SearchArea {
     }
 
     /** @throws TooComplexException if the budget is exceeded */
-    boolean contains(TrackedEntity entity, WorkBudget budget) {
+    boolean contains(StateRow entity, WorkBudget budget) {
         if (!entity.hasPlace() || !mayMeet(entity.box())) {
             return false;
         }

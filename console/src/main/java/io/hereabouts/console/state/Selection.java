@@ -45,7 +45,7 @@ record Selection(
 
         private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0);
 
-        boolean passes(TrackedEntity entity) {
+        boolean passes(StateRow entity) {
             PhysicalEntity physical = entity.physical();
             List<UserProperty> properties = physical == null || !seesProperties
                     ? List.of()
@@ -72,7 +72,7 @@ record Selection(
     }
 
     /** @throws TooComplexException if the budget is exceeded */
-    boolean contains(TrackedEntity entity, WorkBudget budget) {
+    boolean contains(StateRow entity, WorkBudget budget) {
         budget.spend(STEPS_PER_TEST);
         PhysicalEntity physical = entity.physical();
         return entity.lastHeard() >= heardSince

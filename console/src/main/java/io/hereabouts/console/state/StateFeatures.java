@@ -8,12 +8,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.StatePayload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class StateFeatures {
     private StateFeatures() {}
 
     /** The geometry stays a JTS object in the tree, so the mapper that writes the tree needs a serializer for it. */
-    static ObjectNode of(TrackedEntity entity, OptionalDouble metres) {
+    static ObjectNode of(StateRow entity, OptionalDouble metres) {
         ObjectNode feature =
                 JsonNodeFactory.instance.objectNode().put("type", "Feature").put("id", entity.id());
         feature.putPOJO("geometry", entity.hasPlace() ? entity.geometry() : null);
@@ -42,8 +42,8 @@ final class StateFeatures {
         ObjectNode properties = feature.putObject("properties");
         metres.ifPresent(distance -> properties.put("distance", Math.round(distance * 1_000) / 1_000.0));
         properties
-                .put("lastHeard", time(entity.lastHeard()))
-                .put("fixTime", entity.hasFix() ? time(entity.fixTime()) : null)
+                .put("lastHeard", Timestamps.format(entity.lastHeard()))
+                .put("fixTime", entity.hasFix() ? Timestamps.format(entity.fixTime()) : null)
                 .put("accuracy", entity.accuracy() > 0 ? Float.valueOf(entity.accuracy()) : null);
         ArrayNode categories = properties.putArray("categories");
         PhysicalEntity physical = entity.physical();
@@ -55,7 +55,7 @@ final class StateFeatures {
                 .addObject()
                 .put("collection", each.collection())
                 .put("geofence", each.geofence())
-                .put("since", time(each.since())));
+                .put("since", Timestamps.format(each.since())));
         entity.silent().forEach(properties.putArray("silent")::add);
         entity.payloads()
                 .read()
@@ -71,7 +71,7 @@ final class StateFeatures {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("topic", last.getTopic())
-                .put("time", time(last.getTime()));
+                .put("time", Timestamps.format(last.getTime()));
         ByteBuffer bytes = last.getPayload();
         if (bytes == null) {
             return json.put("encoding", "omitted").putNull("payload");
@@ -107,9 +107,5 @@ final class StateFeatures {
         } catch (IOException e) {
             return false;
         }
-    }
-
-    private static String time(long millis) {
-        return Instant.ofEpochMilli(millis).toString();
     }
 }

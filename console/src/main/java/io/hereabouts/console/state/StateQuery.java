@@ -93,7 +93,7 @@ public final class StateQuery {
     }
 
     private void findById(StateTable table, WorkBudget budget, PageBuilder page) {
-        for (TrackedEntity entity : candidatesAfterCursor(table)) {
+        for (StateRow entity : candidatesAfterCursor(table)) {
             if (!selection.contains(entity, budget)) {
                 page.reached = new Cursor(0, entity.id());
             } else if (!page.add(entity, OptionalDouble.empty())) {
@@ -103,10 +103,10 @@ public final class StateQuery {
     }
 
     /** The entities that may be selected, in the order of their ids. */
-    private Iterable<TrackedEntity> candidatesAfterCursor(StateTable table) {
-        NavigableMap<String, TrackedEntity> byId = table.byId();
+    private Iterable<StateRow> candidatesAfterCursor(StateTable table) {
+        NavigableMap<String, StateRow> byId = table.byId();
         List<EntityId> members = selection.members();
-        Optional<List<TrackedEntity>> few = Optional.empty();
+        Optional<List<StateRow>> few = Optional.empty();
         if (members != null && members.size() <= MAX_SORTED) {
             few = Optional.of(members.stream()
                     .flatMap(id -> Stream.ofNullable(byId.get(id.value())))
@@ -117,11 +117,11 @@ public final class StateQuery {
         if (few.isPresent()) {
             return few.get().stream()
                     .filter(entity -> entity.id().compareTo(after.id()) > 0)
-                    .sorted(Comparator.comparing(TrackedEntity::id))
+                    .sorted(Comparator.comparing(StateRow::id))
                     .toList();
         }
         String prefix = selection.prefix();
-        NavigableMap<String, TrackedEntity> rest =
+        NavigableMap<String, StateRow> rest =
                 after.id().compareTo(prefix) < 0 ? byId.tailMap(prefix, true) : byId.tailMap(after.id(), false);
         // A stream of the view itself would first count all of its entries.
         return () -> StreamSupport.stream(
@@ -138,7 +138,7 @@ public final class StateQuery {
         private boolean hasMore;
 
         /** Adds a match, or returns false if the page is full. */
-        boolean add(TrackedEntity entity, OptionalDouble metres) {
+        boolean add(StateRow entity, OptionalDouble metres) {
             if (matches.size() == limit || bytes > MAX_PAGE_BYTES) {
                 hasMore = true;
                 return false;

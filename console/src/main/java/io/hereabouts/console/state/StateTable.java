@@ -7,12 +7,13 @@ import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -24,10 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateTable {
 
-    /** Beyond this many entities, one scan of the world model is cheaper than a lookup for each entity. */
-    private static final int MAX_LOOKUPS = 2_000;
-
-    private final ConcurrentNavigableMap<String, TrackedEntity> byId = new ConcurrentSkipListMap<>();
+    private final ConcurrentNavigableMap<String, StateRow> byId = new ConcurrentSkipListMap<>();
     private volatile PlaceIndex byPlace = PlaceIndex.EMPTY;
 
     private final long maxPayloadBytes;
@@ -41,8 +39,11 @@ public final class StateTable {
     private int evicted;
     private short serial;
 
-    /** The entities that have to be looked up in the world model; null if that is true of all entities. */
-    private @Nullable Set<String> unjoined = new HashSet<>();
+    /** The ids of the entities that have to be looked up in the world model, unless that is true of all entities. */
+    private Set<String> awaitingLookup = new HashSet<>();
+
+    /** True at first, so that the ids take no memory in a console that nobody searches. */
+    private boolean allAwaitLookup = true;
 
     /** @param maxPayloadBytes the heap for payloads; beyond it, those that were written longest ago are evicted */
     public StateTable(long maxPayloadBytes) {
@@ -56,20 +57,20 @@ public final class StateTable {
      * @throws UndecodableException if the value is no valid state; the table is then unchanged
      */
     public synchronized void apply(EntityId id, byte @Nullable [] value) throws UndecodableException {
-        TrackedEntity before = byId.get(id.value());
-        TrackedEntity after = value == null ? null : decode(id.value(), value, before);
+        StateRow before = byId.get(id.value());
+        StateRow after = value == null ? null : decode(id.value(), value, before);
         replace(before, after);
         if (before != null) {
             release(before.payloads());
         } else if (after != null) {
-            markUnjoined(after.id());
+            requestLookup(after.id());
         }
         if (after != null && !after.payloads().equals(Payloads.NONE)) {
             retain(after.payloads());
         }
     }
 
-    private TrackedEntity decode(String id, byte[] value, @Nullable TrackedEntity before) throws UndecodableException {
+    private StateRow decode(String id, byte[] value, @Nullable StateRow before) throws UndecodableException {
         EntityState state = Framing.decode(value, EntityState.class);
         StateFix fix = state.getFix();
         if (fix != null && !Location.isValid(fix.getLon(), fix.getLat())) {
@@ -78,17 +79,18 @@ public final class StateTable {
         Payloads kept = state.getPayloads().isEmpty() ? Payloads.NONE : new Payloads(value);
         // The map keeps its first key, so a later state shares that string.
         return before == null
-                ? new TrackedEntity(id, state, kept, null, serial++)
-                : new TrackedEntity(before.id(), state, kept, before.physical(), serial++);
+                ? new StateRow(id, state, kept, null, serial++)
+                : new StateRow(before.id(), state, kept, before.physical(), serial++);
     }
 
-    private void replace(@Nullable TrackedEntity before, @Nullable TrackedEntity after) {
+    private void replace(@Nullable StateRow before, @Nullable StateRow after) {
         PlaceIndex rest = before == null ? byPlace : byPlace.without(before);
         byPlace = after == null ? rest : rest.with(after);
         if (after != null) {
             byId.put(after.id(), after);
         } else if (before != null) {
             byId.remove(before.id());
+            awaitingLookup.remove(before.id());
         }
     }
 
@@ -118,36 +120,39 @@ public final class StateTable {
         payloads.clear();
         payloadBytes = 0;
         evicted = 0;
+        requestLookupOfAll();
     }
 
     /** Notes that an entity has to be looked up in the world model, if the entity has state. */
-    synchronized void markUnjoined(String id) {
-        if (unjoined != null && byId.containsKey(id) && unjoined.add(id) && unjoined.size() > MAX_LOOKUPS) {
-            markAllUnjoined();
+    synchronized void requestLookup(String id) {
+        if (!allAwaitLookup && byId.containsKey(id)) {
+            awaitingLookup.add(id);
         }
     }
 
-    synchronized void markAllUnjoined() {
-        unjoined = null;
+    synchronized void requestLookupOfAll() {
+        allAwaitLookup = true;
+        awaitingLookup = new HashSet<>();
     }
 
-    /** Returns and resets the entities that have to be looked up in the world model. Empty means all entities. */
-    synchronized Optional<Set<String>> takeUnjoined() {
-        Optional<Set<String>> taken = Optional.ofNullable(unjoined);
-        unjoined = new HashSet<>();
-        return taken;
+    /** Returns the ids of the entities that have to be looked up in the world model, and forgets these requests. */
+    synchronized List<String> drainLookupRequests() {
+        List<String> ids = new ArrayList<>(allAwaitLookup ? byId.keySet() : awaitingLookup);
+        allAwaitLookup = false;
+        awaitingLookup = new HashSet<>();
+        return ids;
     }
 
     /** Joins the state of an entity, if it has any, with what the world model has under that id. */
     synchronized void join(String id, @Nullable PhysicalEntity physical) {
-        TrackedEntity before = byId.get(id);
+        StateRow before = byId.get(id);
         if (before != null && !Objects.equals(before.physical(), physical)) {
-            replace(before, new TrackedEntity(before, physical));
+            replace(before, new StateRow(before, physical));
         }
     }
 
     /** A live, read-only view. */
-    NavigableMap<String, TrackedEntity> byId() {
+    NavigableMap<String, StateRow> byId() {
         return Collections.unmodifiableNavigableMap(byId);
     }
 

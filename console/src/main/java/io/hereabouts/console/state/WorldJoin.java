@@ -7,16 +7,18 @@ import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /**
  * Joins the entities of a {@link StateTable} with the world model, which has their categories and properties, and the
- * geometry of those without a fix. The work is done when a query needs it, and only for entities that are new or have
+ * geometry of those without a fix. The work is done when a search needs it, and only for entities that are new or have
  * changed. Entities without state take no memory, so the world may be larger than the heap. Thread-safe.
  */
 final class WorldJoin {
+
+    /** After a failure, the lookups are resumed from the batch that has failed. */
+    private static final int BATCH_SIZE = 1_000;
 
     private final WorldModel world;
     private final StateTable table;
@@ -32,19 +34,31 @@ final class WorldJoin {
     /** Brings the table up to the newest version of the world. After an exception, the next call does the rest. */
     synchronized void update() throws WorldUnavailableException, InterruptedException {
         noteChanges();
-        Optional<Set<String>> ids = table.takeUnjoined();
+        List<String> ids = table.drainLookupRequests();
+        int done = 0;
         try {
-            if (ids.isPresent()) {
-                for (String id : ids.get()) {
-                    table.join(id, world.entity(EntityId.of(id)).orElse(null));
-                }
-            } else {
-                joinAll();
+            while (done < ids.size()) {
+                List<String> batch = ids.subList(done, Math.min(ids.size(), done + BATCH_SIZE));
+                Map<String, PhysicalEntity> found = lookUp(batch);
+                batch.forEach(id -> table.join(id, found.get(id)));
+                done += batch.size();
             }
-        } catch (WorldUnavailableException | RuntimeException e) {
-            table.markAllUnjoined();
-            throw e;
+        } finally {
+            ids.subList(done, ids.size()).forEach(table::requestLookup);
         }
+    }
+
+    /** Returns one row, joined with the newest version of the world. Does not wait for {@link #update}. */
+    StateRow joined(StateRow row) throws WorldUnavailableException {
+        return new StateRow(row, lookUp(List.of(row.id())).get(row.id()));
+    }
+
+    private Map<String, PhysicalEntity> lookUp(List<String> ids) throws WorldUnavailableException {
+        Map<String, PhysicalEntity> found = new HashMap<>();
+        world.entities(
+                ids.stream().map(EntityId::of).toList(),
+                entity -> found.put(entity.id().value(), entity));
+        return found;
     }
 
     private void noteChanges() throws WorldUnavailableException, InterruptedException {
@@ -55,21 +69,10 @@ final class WorldJoin {
         }
         for (WorldChange change : world.awaitChanges(version, Duration.ZERO)) {
             if (change.isEverything()) {
-                table.markAllUnjoined();
+                table.requestLookupOfAll();
             }
-            change.ids().forEach(id -> table.markUnjoined(id.value()));
+            change.ids().forEach(id -> table.requestLookup(id.value()));
             version = change.version();
         }
-    }
-
-    private void joinAll() throws WorldUnavailableException {
-        Map<String, TrackedEntity> tracked = table.byId();
-        Map<String, PhysicalEntity> found = new HashMap<>();
-        world.scan(entity -> {
-            if (tracked.containsKey(entity.id().value())) {
-                found.put(entity.id().value(), entity);
-            }
-        });
-        tracked.keySet().forEach(id -> table.join(id, found.get(id)));
     }
 }

@@ -254,6 +254,21 @@ class StateQueryTest {
                 .hasFieldOrPropertyWithValue("status", 400);
     }
 
+    @Test
+    void shouldJoinOneEntityWithoutTheOthersAndAllOfThemForASearch() throws Exception {
+        join.update();
+        List<PhysicalEntity> gates = new ArrayList<>();
+        for (int i = 0; i < 2_500; i++) {
+            gates.add(entity("gate/" + i, "gate", "POINT (1 1)"));
+            publish("gate/" + i);
+        }
+        world.apply(ChangeSet.upsert(gates));
+
+        assertThat(join.joined(table.byId().firstEntry().getValue()).physical()).isEqualTo(gates.get(0));
+        assertThat(table.byId().values()).noneMatch(StateRow::hasPlace);
+        assertThat(ids("category=gate&limit=10000")).hasSize(gates.size());
+    }
+
     private static List<String> scan(Map<String, Location> oracle, Predicate<Location> test) {
         return oracle.entrySet().stream()
                 .filter(each -> test.test(each.getValue()))

@@ -53,7 +53,7 @@ public final class ContentFilter {
     ContentFilter(String expression) {
         this.expression = expression;
         this.compiled = LANGUAGE.compile(expression);
-        this.readsPayload = expression.contains("payload");
+        this.readsPayload = compiled.identifiers().contains("payload");
     }
 
     /**
@@ -72,6 +72,11 @@ public final class ContentFilter {
 
     public String expression() {
         return expression;
+    }
+
+    /** Whether the expression uses the variable {@code properties}. A field or a key with that name does not count. */
+    public boolean readsProperties() {
+        return compiled.identifiers().contains("properties");
     }
 
     Verdict evaluate(CelVariableResolver message) {

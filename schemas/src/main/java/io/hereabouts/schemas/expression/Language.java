@@ -27,7 +27,9 @@ import dev.cel.runtime.CelStandardFunctions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The part of CEL that users may write, for one set of variables and one result type. It has no comprehensions and only
@@ -71,8 +73,13 @@ final class Language {
     /** About the time for one instruction of a regular expression and one character, which is the slowest step. */
     private static final int NANOS_PER_STEP = 20;
 
-    /** @param passes see {@link EvaluationCost#passes} */
-    record Compiled(CelRuntime.Program program, long passes, CelType resultType) {
+    /**
+     * A compiled expression.
+     *
+     * @param passes see {@link EvaluationCost#passes}
+     * @param identifiers the names of the variables and types that the expression uses
+     */
+    record Compiled(CelRuntime.Program program, long passes, CelType resultType, Set<String> identifiers) {
 
         /** Estimates the most CPU time of an evaluation whose largest variable has {@code size} bytes. */
         long worstCaseNanos(int size) {
@@ -189,13 +196,23 @@ final class Language {
                         "the expression may read " + input + " " + passes + " times, the limit is " + MAX_PASSES
                                 + "; join fewer values with +, or use shorter patterns");
             }
-            return new Compiled(cel.createProgram(tree), passes, tree.getResultType());
+            return new Compiled(cel.createProgram(tree), passes, tree.getResultType(), identifiersOf(tree));
         } catch (CelValidationException e) {
             CelIssue first = e.getErrors().get(0);
             throw invalid(first.getSourceLocation().getColumn(), first.getMessage());
         } catch (CelEvaluationException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    private static Set<String> identifiersOf(CelAbstractSyntaxTree tree) {
+        return CelNavigableAst.fromAst(tree)
+                .getRoot()
+                .allNodes()
+                .filter(node -> node.getKind() == CelExpr.ExprKind.Kind.IDENT)
+                // A leading dot selects the root scope, so .payload is the variable payload.
+                .map(node -> node.expr().ident().name().replace(".", ""))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static List<CelExpr.CelCall> callsOf(String function, CelAbstractSyntaxTree tree) {

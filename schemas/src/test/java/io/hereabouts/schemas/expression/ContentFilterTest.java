@@ -24,6 +24,22 @@ class ContentFilterTest {
                 .test(ContentFilter.compile(expression));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        properties.k == 'a'; true
+        has(properties.k); true
+        .properties['k'] == 'a'; true
+        payload. properties == 1; false
+        topic == 'all properties'; false
+        """)
+    void shouldKnowWhetherItReadsTheVariableProperties(String expression, boolean reads) {
+        assertThat(ContentFilter.compile(expression).readsProperties()).isEqualTo(reads);
+    }
+
     @Test
     void shouldCacheOnlyAFewHundredProgramsHoweverShortTheirExpressions() {
         ContentFilter first = ContentFilter.compile("payload == -1");

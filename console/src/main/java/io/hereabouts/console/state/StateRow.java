@@ -18,7 +18,7 @@ import org.locationtech.jts.geom.Point;
  *
  * @see EntityState
  */
-final class TrackedEntity {
+final class StateRow {
 
     private static final GeometryFactory FACTORY = new GeometryFactory();
 
@@ -43,7 +43,7 @@ final class TrackedEntity {
      * @param physical the entity of the world model with this id; null if there is none, or if it is not known yet
      * @param serial any number that differs among entities that were written at about the same time
      */
-    TrackedEntity(String id, EntityState state, Payloads payloads, @Nullable PhysicalEntity physical, short serial) {
+    StateRow(String id, EntityState state, Payloads payloads, @Nullable PhysicalEntity physical, short serial) {
         StateFix fix = state.getFix();
         this.id = id;
         this.lastHeard = state.getLastHeard();
@@ -63,7 +63,7 @@ final class TrackedEntity {
     }
 
     /** Copies the state, and joins it with another entity of the world model, or with none. */
-    TrackedEntity(TrackedEntity state, @Nullable PhysicalEntity physical) {
+    StateRow(StateRow state, @Nullable PhysicalEntity physical) {
         this.id = state.id;
         this.lastHeard = state.lastHeard;
         this.lon = state.lon;
