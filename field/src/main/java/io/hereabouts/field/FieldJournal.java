@@ -122,7 +122,7 @@ final class FieldJournal implements Journal {
     }
 
     /** Appends what a client has published, unless it is a QoS 2 PUBLISH that came before; false if that fails. */
-    boolean publish(String key, Publication publication) {
+    boolean publish(String key, Publication publication, boolean isWill) {
         Long seconds = publication.getMessageExpiryInterval();
         RelayedPublication relayed = new RelayedPublication(
                 epoch,
@@ -132,7 +132,8 @@ final class FieldJournal implements Journal {
                 List.of(),
                 false,
                 "",
-                ByteBuffer.wrap(Framing.encode(publication)));
+                ByteBuffer.wrap(Framing.encode(publication)),
+                isWill);
         String id = UplinkProtocol.publicationId(relayed, publication);
         return (publication.getQos() == 2 && store.offsetOf(id).isPresent())
                 || store(own(run, publication.getTopic(), 0, Framing.encode(relayed)), relayed, publication, id);

@@ -36,17 +36,14 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink {
         return write(null, qos, key, publication, isWill);
     }
 
-    /**
-     * Completes when the publication is synced. One that was accepted is written although the journal is full. The
-     * journal's records have no mark for wills, so a will is uploaded like any other publication.
-     */
+    /** Completes when the publication is synced. One that was accepted is written although the journal is full. */
     @Override
     public CompletableFuture<Void> write(
             @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
         int bytes = Framing.encode(publication).length;
         CompletableFuture<Void> synced = new CompletableFuture<>();
         thread.execute(() -> {
-            if (journal.publish(key, publication)) {
+            if (journal.publish(key, publication, isWill)) {
                 if (publication.getRetain()) {
                     journal.chargeRetained(user, new RetainedKey(publication.getTopic(), key), bytes);
                 }

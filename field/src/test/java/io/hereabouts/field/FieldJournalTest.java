@@ -67,7 +67,8 @@ class FieldJournalTest {
                 publication(payload)
                         .setPublicationId("id-" + payload)
                         .setRetain(true)
-                        .build());
+                        .build(),
+                false);
     }
 
     private void downloadRetained(String key, String payload) throws UndecodableException {
@@ -152,8 +153,8 @@ class FieldJournalTest {
     void shouldDeliverOnceWhatIsResentOrComesOnTwoPaths() throws Exception {
         Publication resent =
                 publication("resent").setPublicationId("other").setQos(2).build();
-        journal.publish("bus/7", resent);
-        journal.publish("bus/7", resent);
+        journal.publish("bus/7", resent, false);
+        journal.publish("bus/7", resent, false);
         RelayedPublication twice = relayed(publication("twice")).build();
         journal.receive(twice);
         journal.append(new Entry(peerRun(), 1, "bus/7", 0, Framing.encode(twice)));
@@ -187,7 +188,8 @@ class FieldJournalTest {
         for (int i = 0; i < 12; i++) {
             journal.publish(
                     "bus/7",
-                    publication("x".repeat(100_000)).setPublicationId("id" + i).build());
+                    publication("x".repeat(100_000)).setPublicationId("id" + i).build(),
+                    false);
         }
         space.dispatched(store.end());
         space.check();

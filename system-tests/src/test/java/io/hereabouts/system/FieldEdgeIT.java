@@ -13,6 +13,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
@@ -31,6 +32,7 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -741,6 +743,16 @@ class FieldEdgeIT {
                 .send();
         awaitPayloads(office, "gone");
         awaitPayloads(worker, "gone");
+        List<String> wills = new ArrayList<>();
+        TopicReader.readAll(stack.kafka.kafka, stack.kafka.topics.publications(), record -> {
+            if (WillHeader.isIn(record.headers())) {
+                wills.add(assertDoesNotThrow(() -> Framing.decode(record.value(), Publication.class))
+                        .getTopic());
+            }
+        });
+        assertThat(wills)
+                .as("the topic names of the records with the will header")
+                .containsOnly("status");
 
         MqttTestClient zone =
                 stack.subscriber(bus.port(), "zone", "neighborhood", TwoEdges.neighborhood(), "neighborhood-id", "n");

@@ -85,8 +85,7 @@ final class Release {
     private List<Path> records() throws IOException {
         resource("retired/1-publication.avsc", publication());
         String ids = replace(ids(), "PUBLICATION = BASE + 1;", "PUBLICATION = " + NEW_ID + ";");
-        ids = replace(
-                ids, "RETIRED = read(Map.of(", "RETIRED = read(Map.of(BASE + 1, \"retired/1-publication.avsc\", ");
+        ids = replace(ids, "BASE + 17, ", "BASE + 1, \"retired/1-publication.avsc\", BASE + 17, ");
         List<Path> sources = new ArrayList<>(List.of(source("SchemaIds.java", ids)));
         sources.addAll(recordClasses());
         return sources;

@@ -96,7 +96,8 @@ final class UplinkIntake implements PublishIntake {
                         .toList(),
                 to.retain() == RetainFlag.RETAINED,
                 "",
-                ByteBuffer.wrap(Framing.encode(copy.message().publication())));
+                ByteBuffer.wrap(Framing.encode(copy.message().publication())),
+                /* will= */ false);
         return packet(relayed, to.client(), to.qos(), copy.packetId(), copy.duplicate());
     }
 
@@ -176,9 +177,13 @@ final class UplinkIntake implements PublishIntake {
         }
         Publication publication = publishing.points().locate(key, fieldEdges.unwrap(relayed));
         String user = client.chargedUser();
-        return upload.write(relayed, () -> publishing
-                .write(user, 1, key, publishing.retainedIfItFits(user, key, publication))
-                .thenRun(() -> publishing.count(publication.getQos(), true)));
+        return upload.write(relayed, () -> {
+            Publication fitting = publishing.retainedIfItFits(user, key, publication);
+            CompletableFuture<Void> written = relayed.getWill()
+                    ? publishing.writeWill(user, 1, key, fitting)
+                    : publishing.write(user, 1, key, fitting);
+            return written.thenRun(() -> publishing.count(publication.getQos(), true));
+        });
     }
 
     private boolean mayRelay(String topic, Optional<EntityId> entity) {

@@ -70,7 +70,6 @@ public final class SchemaIds {
     public static final int SESSION_CLAIM = BASE + 16;
     public static final int QUEUE_PAGE = BASE + 18;
     public static final int EDGE_CHECKPOINT = BASE + 19;
-    public static final int RELAYED_PUBLICATION = BASE + 20;
     public static final int FIELD_REPORT = BASE + 21;
     public static final int MEMBERS = BASE + 22;
     public static final int UPLOAD_WATERMARK = BASE + 23;
@@ -81,6 +80,7 @@ public final class SchemaIds {
     public static final int BARRIER = BASE + 28;
     public static final int ENTITY_STATE = BASE + 29;
     public static final int TRACKED_ENTITY = BASE + 30;
+    public static final int RELAYED_PUBLICATION = BASE + 31;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -114,7 +114,8 @@ public final class SchemaIds {
             Map.entry(STORED_ADMISSION, StoredAdmission.getClassSchema()));
 
     /** By old id, the schemas that earlier releases wrote and this one does not. */
-    private static final Map<Integer, Schema> RETIRED = read(Map.of(BASE + 17, "session_cursor-1.0.avsc"));
+    private static final Map<Integer, Schema> RETIRED =
+            read(Map.of(BASE + 17, "session_cursor-1.0.avsc", BASE + 20, "relayed_publication-1.0.avsc"));
 
     /** By new id, the schemas that the next release writes and this one does not. */
     private static final Map<Integer, Schema> NEXT = read(Map.of());
