@@ -15,6 +15,8 @@
   <logger name="LogFutureTimestampLogger" level="ERROR"/>
   <!-- Warns when a consumer asks for the end offsets of partitions that it is about to read. -->
   <logger name="org.apache.kafka.clients.consumer.internals.OffsetFetcherUtils" level="ERROR"/>
+  <!-- Calls a state store corrupted when it only has to be restored after a kill. Real failures reach our handlers. -->
+  <logger name="org.apache.kafka.streams.processor.internals.TaskManager" level="OFF"/>
   <logger name="com.hivemq" level="ERROR"/>
   <!-- Reports whether a renewed TLS certificate could be loaded. -->
   <logger name="com.hivemq.security.ssl.SslContextStore" level="INFO"/>

@@ -19,6 +19,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -280,6 +281,15 @@ class DoctorIT {
         Component tracker = component(Component.Kind.TRACKER);
         try (tracker) {
             assertThat(doctor(0)).containsEntry("tracker", "OK");
+
+            Map<String, String> withFile = Map.of(
+                    "data", directory.resolve("second").toString(), "tracker.file", "../docs/examples/tracker.yaml");
+            Component second = component(Component.Kind.TRACKER, withFile);
+            try (second) {
+                awaitDoctor("(?m)^FAILED +tracker +The running trackers use different rules");
+                tracker.close();
+                awaitDoctor("(?m)^WARNING +tracker .*collection customers has no geofences yet");
+            }
         }
 
         assertThat(run("doctor", "-p", String.valueOf(mqttPort)).out())
@@ -350,26 +360,26 @@ class DoctorIT {
         return states;
     }
 
+    private void awaitDoctor(String pattern) {
+        await().atMost(Duration.ofMinutes(1)).pollInSameThread().untilAsserted(() -> assertThat(
+                        run("doctor", "-p", String.valueOf(mqttPort)).out())
+                .containsPattern(pattern));
+    }
+
     private Component component(Component.Kind kind) throws Exception {
-        return Component.start(
-                kind,
-                Settings.load(
-                        Optional.empty(),
-                        Map.of(
-                                "data",
-                                directory.toString(),
-                                "kafka.bootstrap-servers",
-                                kafka.bootstrapServers(),
-                                "edge.subscribe-timeout",
-                                "5s",
-                                "devices.file",
-                                "../docs/examples/devices.yaml",
-                                "mqtt.port",
-                                "0",
-                                "http.port",
-                                "0"),
-                        Map.of()),
-                System.err::println);
+        return component(kind, Map.of());
+    }
+
+    private Component component(Component.Kind kind, Map<String, String> otherSettings) throws Exception {
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "data", directory.toString(),
+                "kafka.bootstrap-servers", kafka.bootstrapServers(),
+                "edge.subscribe-timeout", "5s",
+                "devices.file", "../docs/examples/devices.yaml",
+                "mqtt.port", "0",
+                "http.port", "0"));
+        settings.putAll(otherSettings);
+        return Component.start(kind, Settings.load(Optional.empty(), settings, Map.of()), System.err::println);
     }
 
     private static String metrics(Component component) throws Exception {

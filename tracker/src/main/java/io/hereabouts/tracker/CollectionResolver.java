@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +41,7 @@ final class CollectionResolver {
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
     /** By name, the last warning about a collection's members, so that each change of the world does not repeat it. */
-    private final Map<String, String> warnings = new HashMap<>();
+    private final Map<String, String> warnings = new ConcurrentHashMap<>();
 
     private long worldVersion = -1;
     private volatile @Nullable Rules rules;
@@ -57,6 +58,16 @@ final class CollectionResolver {
     /** Whether the last attempt to resolve this collection has failed. */
     boolean isStale(String collection) {
         return failures.containsKey(collection);
+    }
+
+    /** A sentence for each collection that cannot be resolved, or that has a warning about its members. */
+    List<String> problems() {
+        Map<String, String> byName = new TreeMap<>(warnings);
+        byName.values().removeIf(String::isEmpty);
+        failures.forEach((name, reason) -> byName.put(name, "cannot be resolved: " + reason));
+        return byName.entrySet().stream()
+                .map(each -> "collection " + each.getKey() + " " + each.getValue())
+                .toList();
     }
 
     /**
@@ -151,6 +162,15 @@ final class CollectionResolver {
             warning = ("has no geofences yet. "
                             + CategoryWarning.line(CategoryWarning.in(rule.geofences(), resolution, world)))
                     .strip();
+        }
+        if (warning.isEmpty()) {
+            warning = rule.properties().stream()
+                    .filter(name -> members.stream()
+                            .noneMatch(member -> member.properties().containsKey(name)))
+                    .sorted()
+                    .map(name -> "copies the property '" + name + "', which none of its geofences has")
+                    .findFirst()
+                    .orElse("");
         }
         if (!warning.equals(warnings.put(rule.name(), warning)) && !warning.isEmpty()) {
             LOG.warn("Collection {} {}", rule.name(), warning);

@@ -12,6 +12,7 @@ import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Fixes;
 import io.hereabouts.tracker.TrackerFile.SilenceRule;
+import io.hereabouts.tracker.TrackerMetrics.Outcome;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ final class EntityTrack {
     private long lastHeard;
     private @Nullable StateFix fix;
     private boolean changed;
+    private Outcome outcome = Outcome.APPLIED;
 
     /**
      * Continues from the stored state, and removes the geofences and timers that the rules no longer have.
@@ -78,7 +80,7 @@ final class EntityTrack {
             GeofenceCollection collection = rules.collections().get(track.getCollection());
             if (collection != null && collection.rule().topic().matches(track.getTopic())) {
                 replace(all, track, visits.exitRemoved(track, id -> collection.member(id) == null, now));
-            } else if (collection != null || !rules.definesCollection(track.getCollection())) {
+            } else if (collection != null || rules.hasRemoved(track.getCollection())) {
                 var unused = visits.exitRemoved(track, id -> true, now);
                 all.remove();
                 changed = true;
@@ -100,6 +102,9 @@ final class EntityTrack {
             time = Math.max(time, storeFix(reported));
         }
         boolean isHistory = report.appendedAt() - time > MAX_LIVE_AGE;
+        if (isHistory && outcome != Outcome.LATE) {
+            outcome = Outcome.HISTORY;
+        }
         for (SilenceRule rule : rules.file().silenceRules()) {
             if (rule.topic().matches(report.topic())) {
                 restartTimer(rule, report, isHistory);
@@ -149,6 +154,8 @@ final class EntityTrack {
         StateFix next = GeofenceVisits.stateAfter(fix, reported);
         if (fix == null || next.getTime() >= fix.getTime()) {
             fix = next;
+        } else {
+            outcome = Outcome.LATE;
         }
         return next.getTime();
     }
@@ -218,6 +225,11 @@ final class EntityTrack {
         return next;
     }
 
+    /** How the publication of this step was applied. */
+    Outcome outcome() {
+        return outcome;
+    }
+
     boolean hasChanged() {
         return changed;
     }
@@ -235,9 +247,14 @@ final class EntityTrack {
     /** Returns the part of the state that applications read. */
     EntityState toLatestState() {
         List<StateGeofence> geofences = new ArrayList<>();
-        tracks.forEach(track -> track.getVisits()
-                .forEach(visit -> geofences.add(
-                        new StateGeofence(track.getCollection(), visit.getGeofence(), visit.getSince()))));
+        for (CollectionTrack track : tracks) {
+            String collection = track.getCollection();
+            if (rules.definesCollection(collection)) {
+                track.getVisits()
+                        .forEach(visit ->
+                                geofences.add(new StateGeofence(collection, visit.getGeofence(), visit.getSince())));
+            }
+        }
         List<String> silent = silenceTimers.stream()
                 .filter(SilenceTimer::getSilent)
                 .map(SilenceTimer::getRule)

@@ -17,10 +17,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -32,7 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies the committed records of the Kafka topic {@code events} to {@code publications}, as a member of a consumer
  * group. It commits its offsets only after Kafka has acknowledged the copies. A crash can therefore cause a duplicate
- * with the same publication id, but no loss. Confined to the thread of its {@link TopicFollower}.
+ * with the same publication id, but no loss. The commits also carry the {@link TrackerStatus}. Confined to the thread
+ * of its {@link TopicFollower}.
  */
 final class EventForwarder implements TopicFollower.Task {
 
@@ -41,18 +45,25 @@ final class EventForwarder implements TopicFollower.Task {
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
     private final TopicReader reader;
+    private final Supplier<TrackerStatus> status;
+    private final FileComparison files;
     private List<ConsumerRecord<byte[], byte[]>> unsent = List.of();
-    private Map<TopicPartition, Long> committed = Map.of();
+    private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
     private @Nullable PublicationSink sink;
 
-    private EventForwarder(KafkaConnection kafka, TopicCatalogue topics, TopicReader reader) {
+    private EventForwarder(
+            KafkaConnection kafka, TopicCatalogue topics, TopicReader reader, Supplier<TrackerStatus> status) {
         this.kafka = kafka;
         this.topics = topics;
         this.reader = reader;
+        this.status = status;
+        this.files = new FileComparison(() -> TrackerStatus.of(reader.consumer()
+                .committed(Set.copyOf(reader.partitionsOf(topics.events())))
+                .values()));
     }
 
     /** Starts forwarding, until the returned follower is closed. */
-    static TopicFollower start(KafkaConnection kafka, TopicCatalogue topics) {
+    static TopicFollower start(KafkaConnection kafka, TopicCatalogue topics, Supplier<TrackerStatus> status) {
         Map<String, Object> settings = kafka.committedConsumer("hereabouts-tracker-events");
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, topics.eventForwarderGroup());
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
@@ -60,7 +71,7 @@ final class EventForwarder implements TopicFollower.Task {
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 500);
         TopicReader reader = TopicReader.open(settings);
         reader.consumer().subscribe(List.of(topics.events()));
-        TopicFollower follower = new TopicFollower(reader, new EventForwarder(kafka, topics, reader));
+        TopicFollower follower = new TopicFollower(reader, new EventForwarder(kafka, topics, reader, status));
         follower.start();
         return follower;
     }
@@ -75,6 +86,7 @@ final class EventForwarder implements TopicFollower.Task {
             unsent = List.of();
         }
         commit();
+        files.compareIfDue(System.nanoTime());
     }
 
     /** After a failure, the next call sends the whole batch again with a new producer. */
@@ -110,13 +122,14 @@ final class EventForwarder implements TopicFollower.Task {
 
     /** A position also advances without a record, when the consumer passes the marker of a transaction. */
     private void commit() {
-        Map<TopicPartition, Long> positions = new HashMap<>();
-        reader.consumer()
-                .assignment()
-                .forEach(partition -> positions.put(partition, reader.consumer().position(partition)));
+        String metadata = status.get().toMetadata();
+        Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
+        for (TopicPartition partition : reader.consumer().assignment()) {
+            positions.put(partition, new OffsetAndMetadata(reader.consumer().position(partition), metadata));
+        }
         if (!positions.equals(committed)) {
             try {
-                reader.consumer().commitSync();
+                reader.consumer().commitSync(positions);
                 committed = positions;
             } catch (CommitFailedException | RebalanceInProgressException e) {
                 LOG.debug("The next owner of the partitions forwards some events again: {}", e.toString());

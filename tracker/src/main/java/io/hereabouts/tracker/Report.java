@@ -45,9 +45,14 @@ record Report(String entity, Publication publication, @Nullable Fix fix, long ev
         return topic().equals(TrackerTopics.FORGET);
     }
 
-    /** False for the tracker's own events, and for a publication whose message geofence restricts who may see it. */
+    /**
+     * False for the tracker's own events, for the test messages of {@code doctor}, and for a publication whose message
+     * geofence restricts who may see it.
+     */
     boolean changesState() {
-        return !TrackerTopics.isEvent(topic()) && publication.getGeofence() == null;
+        return !TrackerTopics.isEvent(topic())
+                && !topic().startsWith(TrackerTopics.DOCTOR)
+                && publication.getGeofence() == null;
     }
 
     Report withoutFix() {

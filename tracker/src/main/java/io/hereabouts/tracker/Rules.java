@@ -17,6 +17,14 @@ record Rules(TrackerFile file, Map<String, GeofenceCollection> collections, long
         return file.collections().stream().anyMatch(rule -> rule.name().equals(name));
     }
 
+    /**
+     * Whether the visits to a collection have to end, because the file no longer has it. A tracker that was started
+     * without a file removes nothing, because a forgotten setting must not cause an exit for every parked vehicle.
+     */
+    boolean hasRemoved(String collection) {
+        return !file.equals(TrackerFile.NONE) && !definesCollection(collection);
+    }
+
     @Nullable
     SilenceRule silenceRule(String name) {
         for (SilenceRule rule : file.silenceRules()) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -136,16 +137,18 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private Outcome update(Record<byte[], byte[]> record, Report report) {
         TrackedEntity stored = store.get(report.entity());
         if (WillHeader.isIn(record.headers())) {
-            boolean isApplied = stored != null && apply(report, stored, EntityTrack::applyWill);
-            return isApplied ? Outcome.APPLIED : Outcome.SKIPPED;
+            return stored == null
+                    ? Outcome.SKIPPED
+                    : apply(report, stored, EntityTrack::applyWill).orElse(Outcome.SKIPPED);
         }
         if (stored == null && !quota.admits(report.entity())) {
             return Outcome.OVER_LIMIT;
         }
         String problem = "the entity would be in too many geofences at once";
         try {
-            if (apply(report, stored, EntityTrack::apply)) {
-                return Outcome.APPLIED;
+            Optional<Outcome> outcome = apply(report, stored, EntityTrack::apply);
+            if (outcome.isPresent()) {
+                return outcome.get();
             }
         } catch (TooComplexException e) {
             problem = e.getMessage();
@@ -155,14 +158,15 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         return deadLetter(record, TOO_COMPLEX, problem);
     }
 
-    /** Returns false if nothing was changed, because the state would be too large. */
-    private boolean apply(Report report, @Nullable TrackedEntity stored, BiConsumer<EntityTrack, Report> change) {
+    /** Returns empty if nothing was changed, because the state would be too large. */
+    private Optional<Outcome> apply(
+            Report report, @Nullable TrackedEntity stored, BiConsumer<EntityTrack, Report> change) {
         EntityTrack track = load(report.entity(), stored);
         // During a backlog, no punctuation has fired the dwell timers that were due before this publication. They are
         // fired first, so that dwell precedes exit.
         track.fireDwellTimers(clock.latest().before(report.appendedAt()));
         change.accept(track, report);
-        return save(report.entity(), stored, track);
+        return save(report.entity(), stored, track) ? Optional.of(track.outcome()) : Optional.empty();
     }
 
     private EntityTrack load(String entity, @Nullable TrackedEntity stored) {

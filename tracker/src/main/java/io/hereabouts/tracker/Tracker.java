@@ -51,7 +51,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             this.file = config.watchFile(outcome -> metrics.reloads(outcome).increment())
                     .map(started::add);
             updateCollections();
-            this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics()));
+            this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status));
             this.streams = started.add(new StreamsSupervisor(config, collections::rules, metrics));
             streams.reconcile();
         } catch (WorldUnavailableException | InterruptedException | TimeoutException | RuntimeException e) {
@@ -81,8 +81,16 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     }
 
     private void updateCollections() throws WorldUnavailableException, InterruptedException {
-        collections.update(file.map(WatchedFile::content).orElse(TrackerFile.EMPTY), INTERVAL);
+        collections.update(file.map(WatchedFile::content).orElse(TrackerFile.NONE), INTERVAL);
         metrics.collections(collections::rules, collections::isStale);
+    }
+
+    private TrackerStatus status() {
+        Stream<String> refusal =
+                file.flatMap(WatchedFile::refusal).stream().map(why -> "tracker.file is refused: " + why);
+        return new TrackerStatus(
+                collections.rules().file().digest(),
+                Stream.concat(refusal, collections.problems().stream()).toList());
     }
 
     /** Repeats a step on a thread of its own until the tracker is closed. */

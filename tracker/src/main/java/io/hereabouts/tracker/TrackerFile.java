@@ -3,6 +3,7 @@ package io.hereabouts.tracker;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
@@ -14,11 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The contents of the file that the setting {@code tracker.file} names. Immutable. */
-record TrackerFile(List<CollectionRule> collections, List<SilenceRule> silenceRules) {
+/**
+ * The contents of the file that the setting {@code tracker.file} names. Immutable.
+ *
+ * @param digest a hash of the file's keys and values, which ignores comments and white space
+ */
+record TrackerFile(String digest, List<CollectionRule> collections, List<SilenceRule> silenceRules) {
 
     /** The contents for a tracker without a file. */
-    static final TrackerFile EMPTY = new TrackerFile(List.of(), List.of());
+    static final TrackerFile NONE = new TrackerFile("none", List.of(), List.of());
 
     /** A name becomes a level of the events' topic names. */
     private static final Pattern NAME = Pattern.compile("[^/+#\\p{C}]{1,128}");
@@ -56,7 +61,7 @@ record TrackerFile(List<CollectionRule> collections, List<SilenceRule> silenceRu
             file.objectsByName("silence")
                     .forEach((name, entry) -> silenceRule(name, entry).ifPresent(silenceRules::add));
             file.refuseUnknownKeys();
-            return new TrackerFile(List.copyOf(collections), List.copyOf(silenceRules));
+            return new TrackerFile(Sha256.shortHex(file.json()), List.copyOf(collections), List.copyOf(silenceRules));
         });
     }
 

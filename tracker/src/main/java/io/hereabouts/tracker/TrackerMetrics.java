@@ -23,9 +23,13 @@ final class TrackerMetrics {
     /** What the tracker has done with a record of the Kafka topic {@code publications}. */
     enum Outcome {
         APPLIED,
+        /** The publication was applied, but its fix was ignored because the entity has a newer one. */
+        LATE,
+        /** The publication was applied, but started no timer because it is more than an hour old. */
+        HISTORY,
         /** The publication names no entity, so there is no state that it could change. */
         NO_ENTITY,
-        /** The record is a rerouted copy, an event of the tracker, or has a message geofence. */
+        /** The record is a rerouted copy, an event, a test message, or has a message geofence. */
         SKIPPED,
         FORGOTTEN,
         /** The publication is about a new entity, and {@code tracker.max-entities} is reached. */

@@ -160,6 +160,25 @@ class CollectionEventsTest {
     }
 
     @Test
+    void shouldKeepVisitsWhileTheTrackerRunsWithoutAFile() throws Exception {
+        drive(13.4, 52.5);
+        tracker.useNoFile();
+        drive(13.4, 52.5);
+        tracker.useFile(FILE);
+        drive(13.4, 52.5);
+
+        assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12");
+    }
+
+    @Test
+    void shouldNameAPropertyThatNoGeofenceHas() throws Exception {
+        tracker.useFile(FILE.replace("[tier]", "[name, teir]"));
+
+        assertThat(tracker.collections.problems())
+                .containsExactly("collection customers copies the property 'teir', which none of its geofences has");
+    }
+
+    @Test
     void shouldFollowThePropertiesOfItsMembers() throws Exception {
         tracker.useFile(FILE.replace("[site]", "[site], filter: \"properties.tier == 'gold'\""));
         drive(13.4, 52.5);

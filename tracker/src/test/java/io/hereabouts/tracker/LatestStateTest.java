@@ -114,6 +114,7 @@ class LatestStateTest {
         tracker.publish("van/1", tracker.fix(1, 1).setGeofence("AROUND (100)"));
         tracker.publish("van/2", tracker.fix(1, 1), new RecordHeader(RerouteHeader.HEADER, new byte[] {1}));
         tracker.publish("van/3", tracker.fix(1, 1).setTopic(TrackerTopics.EVENTS + "vans/silent"));
+        tracker.publish("van/4", tracker.message(TrackerTopics.DOCTOR + "1", ""));
         tracker.publish(Keys.ofPublisher("phone"), tracker.fix(1, 1));
 
         assertThat(tracker.states()).isEmpty();

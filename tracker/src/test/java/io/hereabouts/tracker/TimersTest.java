@@ -149,6 +149,15 @@ class TimersTest {
     }
 
     @Test
+    void shouldNotTakeTheSettingOfAClockForADwell() throws Exception {
+        tracker.useFile(DWELL);
+        tracker.publish("van/7", tracker.fix(0, 0).setLocation(new LonLat(13.4, 52.5, 0f, true, 5_000L)));
+        publishAtTheSite();
+
+        assertComesAfter(600, "sites/dwell/site/12");
+    }
+
+    @Test
     void shouldNeitherStartNorEndASilenceByHistory() throws Exception {
         tracker.publish("van/7", history(0));
         assertNothingComes();

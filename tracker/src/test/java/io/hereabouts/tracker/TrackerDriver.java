@@ -59,7 +59,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     private final Path directory;
     private final Map<String, EntityState> states = new HashMap<>();
     private TopologyTestDriver driver;
-    private TrackerFile file = TrackerFile.EMPTY;
+    private TrackerFile file = TrackerFile.NONE;
     private long now = START.toEpochMilli();
     private Uptime latest = new Uptime(0, now);
     private Uptime processed = latest;
@@ -99,6 +99,11 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
 
     void useFile(String yaml) throws Exception {
         file = TrackerFile.parse(yaml, DescriptorLimits.DEFAULT);
+        collections.update(file, Duration.ZERO);
+    }
+
+    void useNoFile() throws Exception {
+        file = TrackerFile.NONE;
         collections.update(file, Duration.ZERO);
     }
 

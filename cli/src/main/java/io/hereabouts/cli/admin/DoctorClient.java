@@ -10,6 +10,7 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.runtime.mqtt.MqttFailures;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -53,7 +54,7 @@ final class DoctorClient implements AutoCloseable {
 
     /** A topic that nobody else uses. */
     static String topic() {
-        return "hereabouts-doctor/" + UUID.randomUUID();
+        return TrackerTopics.DOCTOR + UUID.randomUUID();
     }
 
     void subscribe(String topic) throws Exception {

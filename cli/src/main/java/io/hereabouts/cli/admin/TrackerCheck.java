@@ -6,12 +6,13 @@ import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.tracker.TrackerStatus;
+import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * The check {@code tracker} of {@code doctor}. It reads the trackers' consumer groups, because a test publication would
- * stay in the latest state. The tracker is optional, so the check is skipped where no tracker has run. For one thread,
- * once.
+ * The check {@code tracker} of {@code doctor}. It reads the lag and the {@link TrackerStatus} from the trackers'
+ * consumer groups. The tracker is optional, so the check is skipped where no tracker has run. For one thread, once.
  */
 final class TrackerCheck {
 
@@ -54,6 +55,21 @@ final class TrackerCheck {
                                 + " consumer group " + trackers.group() + " if you no longer use the tracker");
             }
             String summary = Plural.of(threads, "stream thread", "stream threads") + ", " + lag;
+            List<TrackerStatus> statuses = TrackerStatus.of(admin.listConsumerGroupOffsets(topics.eventForwarderGroup())
+                    .partitionsToOffsetAndMetadata()
+                    .get()
+                    .values());
+            if (TrackerStatus.differ(statuses)) {
+                throw new FailedException(TrackerStatus.DIFFERENT_FILES);
+            }
+            List<String> problems = statuses.stream()
+                    .flatMap(status -> status.problems().stream())
+                    .distinct()
+                    .toList();
+            if (!problems.isEmpty()) {
+                stateIfRead = Check.State.WARNING;
+                summary += "; " + String.join("; ", problems);
+            }
             if (Math.max(publications, events) > MAX_LAG) {
                 stateIfRead = Check.State.WARNING;
                 return summary + "; if the lag does not fall, read the trackers' logs, and add trackers";

@@ -235,8 +235,10 @@ public final class PartitionExpansion implements AutoCloseable {
             await(
                     "the trackers to finish " + old.publications(),
                     () -> !migration.hasBacklog() && admin.isEmpty(old.trackerGroup()),
-                    () -> "; start a tracker if none is running, or delete the consumer group " + old.trackerGroup()
-                            + " to skip the rest");
+                    () -> admin.isEmpty(old.trackerGroup())
+                            ? "; none is running: start a tracker, or delete the consumer group " + old.trackerGroup()
+                                    + " to skip the rest"
+                            : "");
             migration.copy(records -> progress.accept("copied " + records + " records of the trackers' state"));
         }
     }
@@ -295,7 +297,7 @@ public final class PartitionExpansion implements AutoCloseable {
     }
 
     private interface Detail {
-        String text();
+        String text() throws ExecutionException, InterruptedException;
     }
 
     private void await(String what, Condition condition)

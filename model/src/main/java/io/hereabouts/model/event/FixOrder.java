@@ -9,7 +9,9 @@ import java.time.Duration;
 public final class FixOrder {
 
     private static final long MAX_AHEAD = Duration.ofMinutes(5).toMillis();
-    private static final long MAX_FALLBACK = Duration.ofDays(365).toMillis();
+
+    /** A larger jump between two fixes of a device comes from a wrong clock. */
+    static final long MAX_JUMP = Duration.ofDays(365).toMillis();
 
     private FixOrder() {}
 
@@ -25,7 +27,7 @@ public final class FixOrder {
      * @param last the result for the thing's last fix that was not late; 0 or less if there is none
      */
     public static long timeOf(long time, long arrival, boolean isLive, long last) {
-        if (time <= arrival + MAX_AHEAD && !(isLive && time < last - MAX_FALLBACK)) {
+        if (time <= arrival + MAX_AHEAD && !(isLive && time < last - MAX_JUMP)) {
             return time;
         }
         // Many devices date in whole seconds. Rounding down keeps their next fix in the same second from being late.

@@ -33,9 +33,13 @@ public record LastFix(double lon, double lat, long time) {
         return new LastFix(fix.location().lon(), fix.location().lat(), timeOf(fix));
     }
 
-    /** Returns the milliseconds that have passed until a fix that is not late; 0 for the first fix. */
+    /**
+     * Returns the milliseconds that have passed until a fix that is not late. The result is 0 for the first fix, and
+     * for a jump of more than a year, which means that the device has set its clock.
+     */
     public long millisUntil(Fix fix) {
-        return time == NEVER ? 0 : timeOf(fix) - time;
+        long millis = timeOf(fix) - time;
+        return millis > FixOrder.MAX_JUMP ? 0 : millis;
     }
 
     private long timeOf(Fix fix) {

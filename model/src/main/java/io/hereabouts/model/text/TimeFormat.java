@@ -31,8 +31,8 @@ public final class TimeFormat {
      * time of day, such as {@code 20240301101500}. Other numbers are refused, because {@code 240301101500} could mean
      * several dates.
      */
-    public static final TimeFormat AUTO =
-            new TimeFormat("ISO 8601, or seconds or milliseconds since 1970", true, TimeFormat::byDigits);
+    public static final TimeFormat AUTO = new TimeFormat(
+            "ISO 8601, yyyyMMddHHmmss, or seconds or milliseconds since 1970", true, TimeFormat::byDigits);
 
     private static final Pattern NUMBER = Pattern.compile("-?(?<digits>\\d{1,19})(?<fraction>\\.\\d{1,30})?");
 

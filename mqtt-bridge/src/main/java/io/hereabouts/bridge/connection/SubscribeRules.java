@@ -188,7 +188,10 @@ final class SubscribeRules {
             return new Serve(wanted);
         }
         if (!security.maySubscribe(client.acl(), wanted.topicFilter(), neighborhood, wanted.constraint())) {
-            return notAuthorized(wanted, describe(wanted.constraint(), neighborhood.isPresent()));
+            String hint = TrackerTopics.mayMatchEvents(wanted.topicFilter().value())
+                    ? "; a grant for events has to name $hereabouts/, which '#' does not match"
+                    : "";
+            return notAuthorized(wanted, describe(wanted.constraint(), neighborhood.isPresent()) + hint);
         }
         Admission admission = client.admission().orElseThrow();
         if (!access.mayJoinGroup(admission, wanted)) {

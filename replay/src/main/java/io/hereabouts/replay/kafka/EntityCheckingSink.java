@@ -102,6 +102,6 @@ public final class EntityCheckingSink implements PublicationSink {
                 .orElse(others.iterator().next());
         return Optional.of("none of the replayed entities is in the world model, so they are in no neighborhood."
                 + " The replay has ids such as '" + example + "', and the world model has ids such as '" + ofWorld
-                + "'; check \"entity\" in the mapping");
+                + "'; unless they are vehicles that need no import, check \"entity\" in the mapping");
     }
 }

@@ -47,7 +47,7 @@ public final class WatchedFile<T> implements AutoCloseable {
     // The bytes of the file that is in force, and of the file that it includes.
     private byte[] seen;
     private byte[] seenIncluded;
-    private String lastProblem = "";
+    private volatile String lastProblem = "";
     private volatile T content;
 
     /**
@@ -79,6 +79,11 @@ public final class WatchedFile<T> implements AutoCloseable {
     /** The last valid content of the file. */
     public T content() {
         return content;
+    }
+
+    /** Why the present version of the file is refused; empty if that version is in effect. */
+    public Optional<String> refusal() {
+        return Optional.of(lastProblem).filter(problem -> !problem.isEmpty());
     }
 
     /** Adds a listener, which is called on the file's thread after a change has come into force. */

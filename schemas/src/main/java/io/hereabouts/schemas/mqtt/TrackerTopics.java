@@ -1,8 +1,8 @@
 package io.hereabouts.schemas.mqtt;
 
 /**
- * The MQTT topic names that belong to the tracker. They begin with {@code $}, so no client, replay or source can
- * publish to them, and the topic filter {@code #} does not match them (MQTT 5, 4.7.2).
+ * The MQTT topic names that have a meaning for the tracker. No client, replay or source can publish to a name that
+ * begins with {@code $}, and the topic filter {@code #} does not match such a name (MQTT 5, 4.7.2).
  */
 public final class TrackerTopics {
 
@@ -11,6 +11,9 @@ public final class TrackerTopics {
 
     /** The topic name of a publication that makes the tracker delete the state of the entity in the Kafka key. */
     public static final String FORGET = "$hereabouts/forget";
+
+    /** The beginning of the topic names of the test messages of {@code doctor}, which the tracker ignores. */
+    public static final String DOCTOR = "hereabouts-doctor/";
 
     private TrackerTopics() {}
 
