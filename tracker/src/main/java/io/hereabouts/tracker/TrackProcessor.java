@@ -63,7 +63,10 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private EntityStore store;
     private TimerQueue timers;
 
-    /** The entities whose last change is not yet in the Kafka topic {@code state}, with their last write's time. */
+    /**
+     * The entities whose last change is not yet in the Kafka topic {@code state}, with the time of that change. A
+     * punctuation writes an entity only after it has paused for a second, because its next publication may do the write.
+     */
     private Map<String, Long> unwritten;
 
     /** The id with which the running sweep continues; null if no sweep is running. */
@@ -182,7 +185,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private boolean save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
         long now = context().currentSystemTimeMs();
         long writtenAt = stored == null ? 0 : stored.getWrittenAt();
-        boolean writes = isWriteDue(writtenAt, now);
+        boolean writes = hasIntervalPassed(writtenAt, now);
         if (!store.put(entity, track.toRecord(writes ? now : writtenAt, writes), stored == null)) {
             return false;
         }
@@ -194,15 +197,15 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             forward(TrackerTopology.STATE, entity, Framing.encode(track.toLatestState()));
             unwritten.remove(entity);
         } else {
-            unwritten.put(entity, writtenAt);
+            unwritten.put(entity, now);
         }
         timers.checkBy(entity, track.nextDue(clock.latest()));
         return true;
     }
 
-    /** The last write can lie in the future if another tracker with a wrong clock has made it. */
-    private static boolean isWriteDue(long writtenAt, long now) {
-        return Math.abs(now - writtenAt) >= WRITE_INTERVAL_MILLIS;
+    /** The time can lie in the future if it is from another tracker with a wrong clock. */
+    private static boolean hasIntervalPassed(long since, long now) {
+        return Math.abs(now - since) >= WRITE_INTERVAL_MILLIS;
     }
 
     /** The id need not be reproducible, because the transaction that writes an event commits at most once. */
@@ -225,7 +228,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         sweep(processed, System.nanoTime() + nanos);
         fireTimers(processed, System.nanoTime() + nanos);
         List<String> due = unwritten.entrySet().stream()
-                .filter(entry -> isWriteDue(entry.getValue(), now))
+                .filter(entry -> hasIntervalPassed(entry.getValue(), now))
                 .map(Map.Entry::getKey)
                 .toList();
         due.forEach(entity -> refresh(entity, store.get(entity), Uptime.NONE));

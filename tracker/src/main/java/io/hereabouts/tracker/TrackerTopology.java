@@ -75,14 +75,17 @@ final class TrackerTopology {
         s.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, SharedRocksDbMemory.class);
         s.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 32L << 20);
         // Subscribers get an event only after its transaction has committed.
-        s.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 250);
+        s.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 100);
+        // A commit that is due waits for the end of a poll.
+        s.put(StreamsConfig.POLL_MS_CONFIG, 25);
+        // A task has only one input, so it never has to wait for another.
+        s.put(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG, StreamsConfig.MAX_TASK_IDLE_MS_DISABLED);
 
         // The partitions of a killed tracker wait for this timeout.
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG), 10_000);
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG), 1_000);
-        // Each fetch costs the broker time that routing needs. A few large fetches cost less than many small ones.
-        s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.FETCH_MIN_BYTES_CONFIG), 64 << 10);
-        s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), 100);
+        // Kafka refuses the first write of a transaction until it has completed the previous one.
+        s.put(StreamsConfig.producerPrefix(ProducerConfig.RETRY_BACKOFF_MS_CONFIG), 10);
         s.put(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 131_072);
         // With more requests in flight, the first batches to a new changelog can be reordered and lost (KAFKA-15591).
         s.put(StreamsConfig.producerPrefix(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION), 1);
