@@ -1,5 +1,7 @@
 package io.hereabouts.tracker;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
@@ -23,13 +25,30 @@ final class EntityStore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityStore.class);
     private static final int PAGE_ENTITIES = 500;
+    private static final int DECODED_OVERHEAD_BYTES = 600;
+
+    /** @param weight the estimated heap of the state, in bytes */
+    private record Decoded(TrackedEntity state, int weight) {}
 
     private final KeyValueStore<String, byte[]> store;
     private final EntityQuota quota;
+
+    /** The entities that were written last. Reading and decoding a record would take a quarter of the time of a fix. */
+    private final Cache<String, Decoded> recent;
+
     private long size;
 
-    /** Counts the stored entities, which takes about a second for each million. */
-    EntityStore(KeyValueStore<String, byte[]> store, EntityQuota quota) {
+    /**
+     * Counts the stored entities, which takes about a second for each million.
+     *
+     * @param cacheBytes the heap for decoded entities
+     */
+    EntityStore(KeyValueStore<String, byte[]> store, EntityQuota quota, long cacheBytes) {
+        this.recent = CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .maximumWeight(cacheBytes)
+                .weigher((String entity, Decoded decoded) -> decoded.weight)
+                .build();
         this.store = store;
         this.quota = quota;
         try (KeyValueIterator<String, byte[]> all = store.all()) {
@@ -38,9 +57,13 @@ final class EntityStore implements AutoCloseable {
         quota.taskOpened(size);
     }
 
-    /** Returns the state of an entity; null if there is none. */
+    /** Returns the state of an entity; null if there is none. The caller must not change the result. */
     @Nullable
     TrackedEntity get(String entity) {
+        Decoded cached = recent.getIfPresent(entity);
+        if (cached != null) {
+            return cached.state;
+        }
         byte[] bytes = store.get(entity);
         return bytes == null ? null : decode(entity, bytes);
     }
@@ -71,11 +94,13 @@ final class EntityStore implements AutoCloseable {
             return false;
         }
         store.put(entity, bytes);
+        recent.put(entity, new Decoded(state, DECODED_OVERHEAD_BYTES + 2 * bytes.length));
         count(isNew ? 1 : 0);
         return true;
     }
 
     void delete(String entity) {
+        recent.invalidate(entity);
         count(store.delete(entity) == null ? 0 : -1);
     }
 

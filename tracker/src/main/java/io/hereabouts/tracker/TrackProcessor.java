@@ -49,6 +49,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     /** An entity expires at most a hundredth of the retention late. */
     private static final int SWEEPS_PER_RETENTION = 100;
 
+    /** The heap for decoded entities in all partitions together; enough for about 75,000 vehicles. */
+    private static final long CACHE_BYTES = 64L << 20;
+
     /** The reason of the dead letter for a fix that takes too much work or too much state. */
     private static final String TOO_COMPLEX = "too-complex";
 
@@ -95,7 +98,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     @Override
     public void init(ProcessorContext<byte[], byte[]> context) {
         super.init(context);
-        store = new EntityStore(context.getStateStore(TrackerTopology.STORE), quota);
+        store = new EntityStore(context.getStateStore(TrackerTopology.STORE), quota, CACHE_BYTES / partitions);
         timers = new TimerQueue();
         unwritten = new HashMap<>();
         sweepPosition = null;

@@ -87,9 +87,9 @@ final class TrackerBenchmark extends Benchmark {
     @Range(max = 900_000)
     private int manySites = 500_000;
 
-    @Option(names = "--window", description = "fixes in flight")
+    @Option(names = "--window", description = "fixes in flight; with fewer, the latency of events limits the rate")
     @Range(max = 1_000_000)
-    private int window = 8_000;
+    private int window = 40_000;
 
     @Option(names = "--seconds", description = "duration of a round")
     @Range(max = 3_600)

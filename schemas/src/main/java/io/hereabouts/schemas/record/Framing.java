@@ -1,6 +1,8 @@
 package io.hereabouts.schemas.record;
 
+import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.TrackedEntity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,6 +15,7 @@ import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.specific.SpecificDatumReader;
 import org.apache.avro.specific.SpecificDatumWriter;
 import org.apache.avro.specific.SpecificRecord;
+import org.apache.avro.specific.SpecificRecordBase;
 import org.apache.avro.util.ClassSecurityValidator;
 
 /**
@@ -101,9 +104,9 @@ public final class Framing {
                 out.reset();
                 out.write(0);
                 out.writeInt(schemas.idOf(schema));
-                if (record instanceof Publication publication) {
+                if (record instanceof Publication || record instanceof TrackedEntity || record instanceof EntityState) {
                     // Avro's generated code writes the same bytes, without resolving each union at run time.
-                    publication.customEncode(encoder);
+                    ((SpecificRecordBase) record).customEncode(encoder);
                 } else {
                     writers.computeIfAbsent(schema, s -> new SpecificDatumWriter<>(s))
                             .write(record, encoder);
