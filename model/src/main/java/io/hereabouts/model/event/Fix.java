@@ -8,7 +8,8 @@ import io.hereabouts.model.geofence.Location;
  * @param thing the entity id or, without an entity, U+0000 followed by the publisher's client id
  * @param accuracy the accuracy in metres; 0 if it is unknown
  * @param time when the thing was at the location, as the publication reports it; see {@link FixOrder}
- * @param arrival when an edge received the publication or, for a replay or a source, when Kafka stored it
+ * @param arrival when an edge received the publication. For a replay, for a source, and for an edge whose clock is
+ *     behind, it is when Kafka stored the publication.
  * @param isLive true if the publication came over MQTT, false if it is from a replay or a source
  * @param offset the offset of the Kafka record
  */

@@ -27,11 +27,16 @@ public final class FixOrder {
      * @param last the result for the thing's last fix that was not late; 0 or less if there is none
      */
     public static long timeOf(long time, long arrival, boolean isLive, long last) {
-        if (time <= arrival + MAX_AHEAD && !(isLive && time < last - MAX_JUMP)) {
+        if (!isAhead(time, arrival) && !(isLive && time < last - MAX_JUMP)) {
             return time;
         }
         // Many devices date in whole seconds. Rounding down keeps their next fix in the same second from being late.
         long second = arrival - Math.floorMod(arrival, 1_000);
         return arrival < last ? arrival : Math.max(second, last);
+    }
+
+    /** Whether a time is more than five minutes after an arrival. Both are milliseconds since 1970. */
+    public static boolean isAhead(long time, long arrival) {
+        return time > arrival + MAX_AHEAD;
     }
 }

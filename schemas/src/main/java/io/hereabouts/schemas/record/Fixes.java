@@ -1,6 +1,7 @@
 package io.hereabouts.schemas.record;
 
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
@@ -15,7 +16,8 @@ public final class Fixes {
      * Returns the fix that a publication reports; null if the publication has no location.
      *
      * <p>A publication that came over MQTT has arrived when its edge received it. Time that it then spent in a field
-     * edge or in Kafka therefore changes no event.
+     * edge or in Kafka therefore does not delay a fix that has no usable time of its own. If the fix's time is ahead of
+     * the edge's clock but not of Kafka's, the edge's clock is taken to be behind, and the fix keeps its time.
      *
      * @param thing see {@link Fix#thing}
      * @param appendedAt the timestamp of the Kafka record, in milliseconds since 1970
@@ -33,9 +35,16 @@ public final class Fixes {
                 new Location(at.getLon(), at.getLat()),
                 at.getAccuracy(),
                 timeOf(publication),
-                isLive ? Math.min(publication.getEventTime(), appendedAt) : appendedAt,
+                isLive ? arrivalOverMqtt(publication, appendedAt) : appendedAt,
                 isLive,
                 offset);
+    }
+
+    private static long arrivalOverMqtt(Publication publication, long appendedAt) {
+        long time = timeOf(publication);
+        long receivedAt = Math.min(publication.getEventTime(), appendedAt);
+        boolean isEdgeBehind = FixOrder.isAhead(time, receivedAt) && !FixOrder.isAhead(time, appendedAt);
+        return isEdgeBehind ? appendedAt : receivedAt;
     }
 
     /** Whether a publication came over MQTT, and not from a replay or a source. */

@@ -23,8 +23,17 @@ class FixesTest {
     }
 
     @Test
+    void shouldOrderByTheTimeOfTheFixIfTheClockOfItsEdgeIsBehind() {
+        LastFix last = LastFix.NONE.advance(fix("central", NOW, NOW, NOW));
+        Fix next = fix("field", NOW - HOUR, NOW + 1_000, NOW + 1_005);
+
+        assertThat(last.isNewerThan(next)).isFalse();
+        assertThat(last.advance(next).time()).isEqualTo(NOW + 1_000);
+    }
+
+    @Test
     void shouldCountTheRestOfABacklogAfterAFixThatIsDatedAhead() {
-        LastFix wrong = LastFix.NONE.advance(fix("e", NOW, NOW + 8 * HOUR, NOW + 9 * HOUR));
+        LastFix wrong = LastFix.NONE.advance(fix("e", NOW, NOW + 10 * HOUR, NOW + 9 * HOUR));
 
         assertThat(wrong.isNewerThan(fix("e", NOW + 1_000, NOW + 1_000, NOW + 9 * HOUR)))
                 .isFalse();
