@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,15 +84,25 @@ final class InboundPublishes implements PublishIntake {
             geofences.parse(geofence.get());
         }
         Placement own = reader.placement(authorized);
-        Location ofEntity = publishing.points().of(key);
-        Publication publication = reader.record(
-                authorized, own.orAt(ofEntity == null ? location.forMessage(key) : new ReportedLocation(ofEntity)));
+        Publication publication = reader.record(authorized, own.orAt(fallbackLocation(authorized)));
         publishing.checkRetained(client.chargedUser(), key, publication);
         if (own.location() == null || !authorized.isAboutPublisher()) {
             return write(packetId, key, publication);
         }
         CompletableFuture<Void> moved = location.move(own.location());
         return write(packetId, key, publication).thenCompose(stored -> moved);
+    }
+
+    /**
+     * Returns the entity's point, or else the client's location. A message whose position a device rule has rejected
+     * gets neither, because a vehicle would seem to jump there whenever it loses its GPS fix.
+     */
+    private @Nullable ReportedLocation fallbackLocation(PublicationReader.Authorized authorized) {
+        if (authorized.rule() != null && authorized.rule().hasRejectedPosition()) {
+            return null;
+        }
+        Location ofEntity = publishing.points().of(authorized.key());
+        return ofEntity == null ? location.forMessage(authorized.key()) : new ReportedLocation(ofEntity);
     }
 
     private CompletableFuture<Void> write(int packetId, String key, Publication publication) {

@@ -35,29 +35,27 @@ record LocationRule(
                 : Optional.of(new LocationRule(when, lon, lat, accuracy, time));
     }
 
-    /** Returns the location of a message; null if {@code when} does not hold, or there is no valid position. */
-    @Nullable
-    ReportedLocation locate(DeviceMessage message, PublishRule.Missing missing) {
-        try {
-            return new ReportedLocation(position(message), metres(message, missing), millis(message, missing));
-        } catch (MissingValueException e) {
-            missing.report("location", e.reason());
-            return null;
-        }
+    /**
+     * Returns the location of a message.
+     *
+     * @throws MissingValueException if {@code when} does not hold, or there is no valid position
+     */
+    ReportedLocation locate(DeviceMessage message, PublishRule.Missing missing) throws MissingValueException {
+        return new ReportedLocation(position(message), metres(message, missing), millis(message, missing));
     }
 
     private Location position(DeviceMessage message) throws MissingValueException {
         if (when != null && !Boolean.TRUE.equals(message.evaluate(when))) {
-            throw new MissingValueException("'when' is false: " + when);
+            throw MissingValueException.rejection("'when' is false: " + when);
         }
         double x = lon.number(message);
         double y = lat.number(message);
         if (!Location.isValid(x, y)) {
-            throw new MissingValueException("longitude " + x + " and latitude " + y + " are not degrees of WGS 84");
+            throw MissingValueException.rejection("longitude " + x + " and latitude " + y + " are not degrees of WGS 84");
         }
         var position = new Location(x, y);
         if (position.isNoFix()) {
-            throw new MissingValueException("the position is 0,0, which means that the device has no fix");
+            throw MissingValueException.rejection("the position is 0,0, which means that the device has no fix");
         }
         return position;
     }

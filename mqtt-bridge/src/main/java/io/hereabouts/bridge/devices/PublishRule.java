@@ -94,6 +94,7 @@ public final class PublishRule {
     public final class Match {
         private final DeviceMessage message;
         private final List<String> levels;
+        private boolean hasRejectedPosition;
 
         private Match(DeviceMessage message, List<String> levels) {
             this.message = message;
@@ -133,7 +134,21 @@ public final class PublishRule {
 
         /** Returns the location of the message; null if the rule defines none, or gives none for this message. */
         public @Nullable ReportedLocation location(Missing missing) {
-            return location == null ? null : location.locate(message, missing);
+            try {
+                return location == null ? null : location.locate(message, missing);
+            } catch (MissingValueException e) {
+                hasRejectedPosition = e.isRejection();
+                missing.report("location", e.reason());
+                return null;
+            }
+        }
+
+        /**
+         * Whether {@link #location} has rejected the position, because {@code when} is false or the position is 0,0 or
+         * out of range. False if the message merely has no position.
+         */
+        public boolean hasRejectedPosition() {
+            return hasRejectedPosition;
         }
     }
 }
