@@ -189,9 +189,13 @@ class UserIsolationIT {
         MqttTestClient other = withRoles("not-filtering", "reader", "surveyor").connect();
         filtering.subscribe("t", QOS_1, "neighborhood", GOLD);
         other.subscribe("t", QOS_1, "neighborhood", SecuredStack.ZONE);
+        MqttTestClient offline = withRoles("away", "reader", "surveyor").startSession(600);
+        offline.subscribe("t", QOS_1, "neighborhood", GOLD);
+        offline.disconnect();
 
         reload(file.replace("[read-world]", "[write-world]"));
 
+        assertThat(withRoles("away", "reader", "surveyor").resumeSession(0)).isFalse();
         assertThat(filtering.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
         assertThat(subscribe(other, "t", "neighborhood", GOLD).reason()).contains("filter needs read-world");
     }

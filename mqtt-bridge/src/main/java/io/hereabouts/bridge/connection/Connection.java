@@ -4,8 +4,10 @@ import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionService;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ final class Connection implements ClientConnection, Transport.Listener {
     private final Consumer<Connection> onOpen;
     private final Acceptor acceptor;
     private final SessionService sessions;
+    private final Security security;
     private final Refusals refusals;
     private final Executor loop;
     private final InstantSource clock;
@@ -46,6 +49,7 @@ final class Connection implements ClientConnection, Transport.Listener {
             Consumer<Connection> onOpen,
             Acceptor acceptor,
             SessionService sessions,
+            Security security,
             Refusals refusals,
             Executor loop,
             InstantSource clock) {
@@ -56,6 +60,7 @@ final class Connection implements ClientConnection, Transport.Listener {
         this.onOpen = onOpen;
         this.acceptor = acceptor;
         this.sessions = sessions;
+        this.security = security;
         this.refusals = refusals;
         this.loop = loop;
         this.clock = clock;
@@ -100,6 +105,13 @@ final class Connection implements ClientConnection, Transport.Listener {
     @Override
     public Remote remote() {
         return new Remote(client.user(), client.address(), client.protocol().version());
+    }
+
+    @Override
+    public boolean mayUseStageFilters(Constraint constraint) {
+        return client.admission()
+                .map(admission -> security.access().orElseThrow().mayUseStageFilters(admission, constraint))
+                .orElse(true);
     }
 
     @Override

@@ -158,6 +158,7 @@ public final class Connections {
                 this::open,
                 (sessionPresent, received) -> accept(client, transport, location, will, sessionPresent, received),
                 sessions,
+                security,
                 refusals,
                 loop,
                 clock);

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * Keeps the subscriptions below {@code hereabouts/in/} up to date with the devices file. When a definition changes, its
  * subscriptions are replaced as if their clients had subscribed again.
  *
- * <p>A subscription that would now be refused is {@linkplain Constraint#isSuspended suspended} until the file allows it
- * again. It is not removed, because MQTT cannot tell a client that one subscription has ended, so the client would
+ * <p>A subscription that would now be refused is {@linkplain Constraint#isSuspended suspended} until the devices file and
+ * the security file allow it again. It is not removed, because MQTT cannot tell a client that one subscription has ended, so the client would
  * never subscribe again. Confined to the edge loop, except for {@link #parse}.
  */
 public final class NamedSubscriptions implements SessionListener, SubscriptionListener {
@@ -63,9 +63,11 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         this.table = table;
     }
 
-    /** Starts applying changes of the devices file. Must be called before the edge starts. */
+    /** Starts applying changes of the devices file and the security file. Must be called before the edge starts. */
     public void follow(SubscriptionService service) {
         devices.onChange(() -> loop.execute(() -> table.forEach(this::check)));
+        security.access()
+                .ifPresent(access -> access.onChange(() -> loop.execute(() -> table.forEach(this::checkIfSuspended))));
         loop.every(EdgeLoop.TICK, () -> {
             List<Subscription.Key> keys = List.copyOf(due);
             due.clear();
@@ -109,6 +111,13 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
     private void check(Subscription subscription) {
         if (subscription.constraint().isByTopic()) {
             due.add(subscription.key());
+        }
+    }
+
+    /** Granting {@code read-world} changes no ACL and ends no session, but may allow a suspended stage filter. */
+    private void checkIfSuspended(Subscription subscription) {
+        if (subscription.constraint().isSuspended()) {
+            check(subscription);
         }
     }
 

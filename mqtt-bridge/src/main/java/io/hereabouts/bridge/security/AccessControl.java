@@ -132,7 +132,7 @@ public final class AccessControl implements AutoCloseable {
 
     /**
      * A number that grows whenever a changed file or changed token keys have come into force. A result of
-     * {@link #reauthorize} may be cached as long as the number that was read before it stays the same.
+     * {@link #aclOfRoles} may be cached as long as the number that was read before it stays the same.
      */
     public long version() {
         return version.get();
@@ -148,12 +148,18 @@ public final class AccessControl implements AutoCloseable {
      * matter here: the client can resume its session with new credentials.
      */
     public boolean hasSameAcl(Admission admission, String aclDigest) {
-        Policy policy = file.content();
-        return policy.roleNames(admission)
-                .filter(roles -> policy.acl(admission.identity(), roles)
-                        .digest(admission.user())
-                        .equals(aclDigest))
+        return aclOfRoles(admission)
+                .filter(acl -> acl.digest(admission.user()).equals(aclDigest))
                 .isPresent();
+    }
+
+    /**
+     * Returns the ACL that the roles of a session's user give at present; empty if the user has been removed. Unlike
+     * {@link #reauthorize}, this method does not check whether the password or the token key is still valid.
+     */
+    public Optional<Acl> aclOfRoles(Admission admission) {
+        Policy policy = file.content();
+        return policy.roleNames(admission).map(roles -> policy.acl(admission.identity(), roles));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -43,6 +44,9 @@ public interface ClientConnection extends Link {
     Request request();
 
     Remote remote();
+
+    /** Whether the security file allows the client the stage filters of a constraint, if the constraint has any. */
+    boolean mayUseStageFilters(Constraint constraint);
 
     /** Returns a number that no other connection has in this run of the edge. */
     long number();

@@ -156,7 +156,7 @@ final class Connects {
             remove(own.client);
             return;
         }
-        if (own.session != null && !isResumable(own.session, request)) {
+        if (own.session != null && !isResumable(own.session, connection)) {
             sessions.lifecycle.end(own);
         }
         sessions.lifecycle.wills.publishIfDue(own.client, clock.millis());
@@ -175,10 +175,13 @@ final class Connects {
         }
     }
 
-    private boolean isResumable(Session session, ClientConnection.Request request) {
+    private boolean isResumable(Session session, ClientConnection connection) {
+        ClientConnection.Request request = connection.request();
         return !request.cleanStart()
                 && !session.isExpired(clock.millis())
-                && session.aclDigest.equals(request.identity().aclDigest());
+                && session.aclDigest.equals(request.identity().aclDigest())
+                && subscriptions.table().ofClient(request.client()).stream()
+                        .allMatch(each -> connection.mayUseStageFilters(each.constraint()));
     }
 
     /** Whether the new session leaves nothing to restore, and no earlier session or will has to be deleted. */

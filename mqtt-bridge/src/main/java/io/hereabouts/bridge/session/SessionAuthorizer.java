@@ -115,13 +115,16 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         private final String client;
         private final @Nullable StoredAdmission stored;
 
-        /** Cached, because each exit or cross needs it. Null if the client would not be admitted any more. */
+        /** The user's current ACL, cached because every exit and cross event needs it. Null for a removed user. */
         private @Nullable Acl acl;
 
         /** The {@linkplain AccessControl#version version} that the ACL was derived from; -1 before the first use. */
         private long aclVersion = -1;
 
-        /** @param stored null if the session's client has to connect first; until then, the session has no grants */
+        /**
+         * @param stored how the client was authenticated. It is null for a session that was restored without this
+         *     information. Such a session has no grants until its client connects again.
+         */
         SessionGrants(AccessControl access, String client, @Nullable StoredAdmission stored) {
             this.access = access;
             this.client = client;
@@ -137,7 +140,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         public boolean mayReadTopic(String topic) {
             long version = access.version();
             if (stored != null && version != aclVersion) {
-                acl = access.reauthorize(Admission.of(client, stored)).orElse(null);
+                acl = access.aclOfRoles(Admission.of(client, stored)).orElse(null);
                 aclVersion = version;
             }
             return acl != null && acl.mayReadTopic(topic);

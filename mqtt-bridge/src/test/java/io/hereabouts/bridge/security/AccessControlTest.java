@@ -61,11 +61,15 @@ class AccessControlTest {
                 new DescriptorParser(DescriptorLimits.DEFAULT),
                 Clock.systemUTC(),
                 reload -> {})) {
-            assertThat(outcome(access, former)).isInstanceOf(AuthenticationResult.Admitted.class);
+            Admission admission = ((AuthenticationResult.Admitted) outcome(access, former)).admission();
+            Acl before = access.reauthorize(admission).orElseThrow();
             Files.delete(folder.resolve("former.json"));
             write("latter.json", latter);
             await().untilAsserted(() ->
                     assertThat(outcome(access, latter)).isInstanceOf(AuthenticationResult.Admitted.class));
+
+            assertThat(access.reauthorize(admission)).isEmpty();
+            assertThat(access.aclOfRoles(admission)).contains(before);
         }
     }
 

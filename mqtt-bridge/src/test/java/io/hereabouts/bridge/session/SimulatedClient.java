@@ -6,6 +6,7 @@ import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscribing;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.will.ClientWill;
@@ -168,6 +169,11 @@ final class SimulatedClient {
         @Override
         public Request request() {
             return request;
+        }
+
+        @Override
+        public boolean mayUseStageFilters(Constraint constraint) {
+            return true;
         }
 
         @Override
