@@ -129,7 +129,7 @@ public final class StateCommand implements Callable<Integer> {
     private Map<String, String> selection() throws InputException {
         Map<String, String> parameters = new LinkedHashMap<>();
         if (within != null) {
-            // Every geofence has a bracket.
+            // A geofence in WKT contains '(', and one in GeoJSON contains '{'. Any other text is a file name.
             boolean isFile = !within.contains("(") && !within.contains("{");
             parameters.put("within", isFile ? read("--within", Path.of(within)) : within);
         }

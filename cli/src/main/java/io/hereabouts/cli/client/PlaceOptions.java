@@ -42,7 +42,7 @@ final class PlaceOptions {
             return Optional.empty();
         }
         try {
-            // every geofence has a bracket
+            // A geofence in WKT contains '(', and one in GeoJSON contains '{'. Any other text is a file name.
             boolean isFile = !geofence.contains("(") && !geofence.contains("{");
             String text = DescriptorParser.onOneLine(isFile ? Files.readString(Path.of(geofence)) : geofence);
             InputException.checked("--geofence: ", () -> GeofenceCodec.readSent(text));

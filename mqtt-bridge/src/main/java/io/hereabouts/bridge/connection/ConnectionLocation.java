@@ -71,7 +71,7 @@ final class ConnectionLocation {
      *
      * @param key the key in the Kafka topic {@code publications}
      */
-    synchronized void named(String key) {
+    synchronized void recordEntity(String key) {
         if (isGateway || !Keys.isEntity(key)) {
             return;
         }
@@ -90,7 +90,7 @@ final class ConnectionLocation {
      * Returns the location for a message without one of its own. The result is null if the client has no location, if
      * that is older than {@code edge.location-max-age}, or if a gateway forwards the message for an entity.
      *
-     * @param key a key that was passed to {@link #named}
+     * @param key a key that was passed to {@link #recordEntity}
      */
     synchronized @Nullable ReportedLocation forMessage(String key) {
         boolean applies = !(isGateway && Keys.isEntity(key));

@@ -252,7 +252,7 @@ public final class Connections {
         var location = new ConnectionLocation(
                 client, reported, config.edgeSettings().locationMaxAge(), subscriptions, loop, clock);
         if (will != null) {
-            location.named(will.key());
+            location.recordEntity(will.key());
         }
         var geofences = new GeofenceQuota(openQuota(client), config.names());
         PublishIntake publishes =

@@ -77,7 +77,7 @@ final class InboundPublishes implements PublishIntake {
     private CompletableFuture<Void> publish(int packetId, ApplicationMessage message) throws RefusedException {
         PublicationReader.Authorized authorized = reader.authorize(client, message);
         String key = authorized.key();
-        location.named(key);
+        location.recordEntity(key);
         publishing.checkAvailable(message.qos());
         Optional<String> geofence = message.properties().first(reader.names().geofence());
         if (geofence.isPresent()) {

@@ -48,8 +48,8 @@ public record LastLocation(Location location, float accuracy, long time, long re
         return new LastLocation(location, 0, 0, Long.MAX_VALUE, /* isGateway= */ false);
     }
 
-    public LastLocation withGateway(boolean is) {
-        return is == isGateway ? this : new LastLocation(location, accuracy, time, receivedAt, is);
+    public LastLocation withGateway(boolean isGateway) {
+        return isGateway == this.isGateway ? this : new LastLocation(location, accuracy, time, receivedAt, isGateway);
     }
 
     /** Returns the location with its date, or else with the time of its receipt. A pinned location has no time. */

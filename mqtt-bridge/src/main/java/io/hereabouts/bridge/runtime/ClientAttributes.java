@@ -97,7 +97,11 @@ public final class ClientAttributes {
         return ofClient == null ? userOf(client) == null : ofClient.mayReadTopic(topic);
     }
 
-    /** Sets what the security file allows a session; null removes it. */
+    /**
+     * Sets the grants of the client's session, which {@link #mayInspect} and {@link #mayReadTopic} consult.
+     *
+     * @param ofClient null to remove the grants when the session has ended
+     */
     public void setGrants(String client, @Nullable Grants ofClient) {
         grants.compute(client, (same, before) -> ofClient);
     }

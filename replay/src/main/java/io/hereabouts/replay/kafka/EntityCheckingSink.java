@@ -24,7 +24,7 @@ public final class EntityCheckingSink implements PublicationSink {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityCheckingSink.class);
 
-    /** Bounds the memory. Only so many ids of the replay are compared, and so many of the world serve as examples. */
+    /** The maximum number of entity ids that are kept in memory, for the replay and for the world model each. */
     private static final int MAX_IDS = 100_000;
 
     private final PublicationSink sink;

@@ -95,7 +95,10 @@ record SpatialFilter(
         return new SpatialFilter(worldVersion, total, slices, digest, unknown, footprint, warning, stageArea);
     }
 
-    /** This filter with a warning, which a change of any entity of such a category may end. */
+    /**
+     * Returns a copy of this filter that warns about the given categories. The categories are added to the footprint,
+     * so that the warning is checked again when one of their entities changes.
+     */
     SpatialFilter warningOf(List<CategoryWarning> categories) {
         if (categories.isEmpty()) {
             return this;

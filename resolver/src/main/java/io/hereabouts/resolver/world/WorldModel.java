@@ -57,10 +57,10 @@ public interface WorldModel extends AutoCloseable {
     /** Which of these the newest version does not have; however many they are, it is asked once. */
     MissingEntities missing(Set<EntityId> ids) throws WorldUnavailableException;
 
-    /** Those of these categories that select no entity of the newest version; see {@link UnknownCategory#among}. */
+    /** Returns the given categories that select no entity in the newest version; see {@link UnknownCategory#among}. */
     List<UnknownCategory> unknownCategories(SortedSet<Category> categories) throws WorldUnavailableException;
 
-    /** Those of these categories that select no entity with a geometry in the newest version, in their order. */
+    /** Returns the given categories that select no entity with a geometry in the newest version, in sorted order. */
     List<Category> categoriesWithoutGeometry(SortedSet<Category> categories) throws WorldUnavailableException;
 
     /** The entity with this id in the newest version, or empty if there is none. */
