@@ -156,6 +156,19 @@ class DeviceRulesIT {
     }
 
     @Test
+    void shouldUseTheClientsLocationForAnAbsentPositionButNotForARejectedOne() throws Exception {
+        MqttTestClient client = subscriber("gps/8");
+        String[] payloads = {"{\"pos\":\"0,0\",\"acc\":5}", "{\"pos\":\"48.1,11.5\",\"acc\":3000}", "{\"acc\":5}"};
+        MqttTestClient fenced = subscriber("gps/8", "geofence", "CIRCLE (13.4 52.5, 100)");
+
+        client.publish("hereabouts/location", QOS_1, IN_BERLIN);
+        Stream.of(payloads).forEach(payload -> client.publish("gps/8", QOS_1, payload));
+
+        awaitPayloads(client, payloads);
+        awaitPayloads(fenced, payloads[2]);
+    }
+
+    @Test
     void shouldLetUserPropertiesBeatTheRule() throws Exception {
         String topic = "owntracks/bob/pixel";
         String time = "1970-01-01T01:00:01+01:00";

@@ -11,6 +11,7 @@ import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.runtime.ops.OpsEndpoint;
@@ -86,9 +87,7 @@ class NamedSubscriptionIT {
     void start() throws Exception {
         stack = new FieldStack(directory);
         writeFile();
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"),
-                "anonymous: {roles: [reader]}\nroles: {reader: {subscribe: [{topics: ['public/#', '+/events/#', '$hereabouts/events/open/#']}]}}");
+        Path security = writeSecurityFile("");
         open = edge("open");
         secured = edge("secured", "security.file=" + security);
         publisher = stack.kafka.add(MqttTestClient.connected(stack.kafka.west.port(), "publisher"));
@@ -373,8 +372,12 @@ class NamedSubscriptionIT {
         define("granted", "{neighborhood: {stages: [{categories: [site], filter: has(properties.tier)}]}}");
         awaitServed(secured, "reader", Constraint::isSuspended);
 
-        define("granted", IN_ZONES);
+        writeSecurityFile("read-world");
         awaitServed(secured, "reader", each -> !each.isSuspended());
+
+        define("granted", IN_ZONES);
+        awaitServed(secured, "reader", each -> !NeighborhoodDescriptor.hasFilter(each.descriptor()));
+        writeSecurityFile("");
         publish("public/1", "again", FRANKFURT);
         awaitReceived(client, IN + "granted/public/1=again");
     }
@@ -446,6 +449,19 @@ class NamedSubscriptionIT {
         return stack.kafka.add(Edge.launch(
                 EdgeConfig.of(EdgeId.of(id), Settings.load(Optional.empty(), settings, Map.of()), stack.kafka.kafka),
                 new SimpleMeterRegistry()));
+    }
+
+    private static Path writeSecurityFile(String permissions) throws IOException {
+        String yaml =
+                """
+                anonymous: {roles: [reader]}
+                roles:
+                  reader:
+                    permissions: [%s]
+                    subscribe: [{topics: ['public/#', '+/events/#', '$hereabouts/events/open/#']}]
+                """;
+        Path next = Files.writeString(directory.resolve("next"), yaml.formatted(permissions));
+        return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static Path file() {
