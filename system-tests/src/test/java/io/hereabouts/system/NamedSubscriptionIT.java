@@ -11,8 +11,8 @@ import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
@@ -87,7 +87,7 @@ class NamedSubscriptionIT {
     void start() throws Exception {
         stack = new FieldStack(directory);
         writeFile();
-        Path security = writeSecurityFile("");
+        Path security = writeSecurityFile("read-state");
         open = edge("open");
         secured = edge("secured", "security.file=" + security);
         publisher = stack.kafka.add(MqttTestClient.connected(stack.kafka.west.port(), "publisher"));
@@ -377,7 +377,7 @@ class NamedSubscriptionIT {
 
         define("granted", IN_ZONES);
         awaitServed(secured, "reader", each -> !NeighborhoodDescriptor.hasFilter(each.descriptor()));
-        writeSecurityFile("");
+        writeSecurityFile("read-state");
         publish("public/1", "again", FRANKFURT);
         awaitReceived(client, IN + "granted/public/1=again");
     }
@@ -451,7 +451,7 @@ class NamedSubscriptionIT {
                 new SimpleMeterRegistry()));
     }
 
-    private static Path writeSecurityFile(String permissions) throws IOException {
+    private static Path writeSecurityFile(String permission) throws IOException {
         String yaml =
                 """
                 anonymous: {roles: [reader]}
@@ -460,7 +460,7 @@ class NamedSubscriptionIT {
                     permissions: [%s]
                     subscribe: [{topics: ['public/#', '+/events/#', '$hereabouts/events/open/#']}]
                 """;
-        Path next = Files.writeString(directory.resolve("next"), yaml.formatted(permissions));
+        Path next = Files.writeString(directory.resolve("next"), yaml.formatted(permission));
         return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
     }
 

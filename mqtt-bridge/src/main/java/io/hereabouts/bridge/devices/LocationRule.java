@@ -51,7 +51,8 @@ record LocationRule(
         double x = lon.number(message);
         double y = lat.number(message);
         if (!Location.isValid(x, y)) {
-            throw MissingValueException.rejection("longitude " + x + " and latitude " + y + " are not degrees of WGS 84");
+            throw MissingValueException.rejection(
+                    "longitude " + x + " and latitude " + y + " are not degrees of WGS 84");
         }
         var position = new Location(x, y);
         if (position.isNoFix()) {
