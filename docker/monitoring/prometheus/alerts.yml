@@ -74,10 +74,13 @@ groups:
         expr: |
           increase(hereabouts_router_dead_letters_total[5m]) > 0
           or increase(hereabouts_resolver_dropped_total{reason=~"undecodable.*|misrouted"}[5m]) > 0
+          or increase(hereabouts_tracker_publications_total{outcome="dead_letter"}[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has read invalid records ({{ $labels.reason }})"
-          description: A producer writes invalid records to Kafka, or uses the wrong partitioner.
+          summary: "{{ $labels.instance }} has read invalid records ({{ or $labels.reason $labels.outcome }})"
+          description: >-
+            A producer writes invalid records to Kafka or uses the wrong partitioner, or a fix exceeds a limit of the
+            tracker. The records in the Kafka topic dead-letters have the reason.
 
       - alert: HereaboutsInternalError
         expr: |

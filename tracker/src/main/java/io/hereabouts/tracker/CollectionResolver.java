@@ -31,8 +31,16 @@ final class CollectionResolver {
 
     private static final Logger LOG = LoggerFactory.getLogger(CollectionResolver.class);
 
-    /** The last attempt to resolve a collection, and the part of the world on which its outcome depends. */
-    private record Attempt(CollectionRule rule, Footprint footprint) {}
+    /** A busy machine can cause a timeout, so such an attempt is repeated after this time even if nothing changes. */
+    private static final long RETRY_NANOS = Duration.ofMinutes(2).toNanos();
+
+    /**
+     * The last attempt to resolve a collection.
+     *
+     * @param footprint the part of the world on which the outcome depends
+     * @param endedAt as {@link System#nanoTime}
+     */
+    private record Attempt(CollectionRule rule, Footprint footprint, long endedAt, boolean timedOut) {}
 
     private final WorldModel world;
     private final Map<String, Attempt> attempts = new HashMap<>();
@@ -106,7 +114,10 @@ final class CollectionResolver {
 
     private boolean isOutdated(CollectionRule rule, List<WorldChange> changes) {
         Attempt last = attempts.get(rule.name());
-        return last == null || !last.rule.equals(rule) || changes.stream().anyMatch(last.footprint::isTouchedBy);
+        return last == null
+                || !last.rule.equals(rule)
+                || (last.timedOut && System.nanoTime() - last.endedAt > RETRY_NANOS)
+                || changes.stream().anyMatch(last.footprint::isTouchedBy);
     }
 
     /** Returns the collection with its current members, or {@code last} if the collection cannot be resolved. */
@@ -116,7 +127,8 @@ final class CollectionResolver {
         try {
             Resolution resolution = world.resolve(rule.geofences());
             GeofenceCollection resolved = load(rule, resolution);
-            attempted.put(rule.name(), new Attempt(rule, resolution.footprint()));
+            attempted.put(
+                    rule.name(), new Attempt(rule, resolution.footprint(), System.nanoTime(), /* timedOut= */ false));
             if (failures.remove(rule.name()) != null) {
                 LOG.warn("Collection {} is resolved again, and has {} geofences", rule.name(), resolved.size());
             } else {
@@ -124,12 +136,13 @@ final class CollectionResolver {
             }
             return resolved;
         } catch (UnresolvableException e) {
-            // A busy machine can cause a timeout, so that attempt is repeated without waiting for a change.
-            if (e.reason() == UnresolvableException.Reason.TOO_SLOW) {
-                attempts.remove(rule.name());
-            } else {
-                attempted.put(rule.name(), new Attempt(rule, Footprint.unknown(rule.geofences())));
-            }
+            attempted.put(
+                    rule.name(),
+                    new Attempt(
+                            rule,
+                            Footprint.unknown(rule.geofences()),
+                            System.nanoTime(),
+                            e.reason() == UnresolvableException.Reason.TOO_SLOW));
             String reason = String.valueOf(e.getMessage());
             if (!reason.equals(failures.put(rule.name(), reason))) {
                 LOG.error(

@@ -47,23 +47,30 @@ final class EventForwarder implements TopicFollower.Task {
     private final TopicReader reader;
     private final Supplier<TrackerStatus> status;
     private final FileComparison files;
+    private final TrackerMetrics metrics;
     private List<ConsumerRecord<byte[], byte[]>> unsent = List.of();
     private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
     private @Nullable PublicationSink sink;
 
     private EventForwarder(
-            KafkaConnection kafka, TopicCatalogue topics, TopicReader reader, Supplier<TrackerStatus> status) {
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            TopicReader reader,
+            Supplier<TrackerStatus> status,
+            TrackerMetrics metrics) {
         this.kafka = kafka;
         this.topics = topics;
         this.reader = reader;
         this.status = status;
+        this.metrics = metrics;
         this.files = new FileComparison(() -> TrackerStatus.of(reader.consumer()
                 .committed(Set.copyOf(reader.partitionsOf(topics.events())))
                 .values()));
     }
 
     /** Starts forwarding, until the returned follower is closed. */
-    static TopicFollower start(KafkaConnection kafka, TopicCatalogue topics, Supplier<TrackerStatus> status) {
+    static TopicFollower start(
+            KafkaConnection kafka, TopicCatalogue topics, Supplier<TrackerStatus> status, TrackerMetrics metrics) {
         Map<String, Object> settings = kafka.committedConsumer("hereabouts-tracker-events");
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, topics.eventForwarderGroup());
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
@@ -71,7 +78,7 @@ final class EventForwarder implements TopicFollower.Task {
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 500);
         TopicReader reader = TopicReader.open(settings);
         reader.consumer().subscribe(List.of(topics.events()));
-        TopicFollower follower = new TopicFollower(reader, new EventForwarder(kafka, topics, reader, status));
+        TopicFollower follower = new TopicFollower(reader, new EventForwarder(kafka, topics, reader, status, metrics));
         follower.start();
         return follower;
     }
@@ -116,7 +123,7 @@ final class EventForwarder implements TopicFollower.Task {
                 producer.send(DeadLetters.record(topics.deadLetters(), record, DeadLetters.UNDECODABLE, e.getMessage()))
                         .get();
             }
-            LOG.warn("Record {} of {} is a dead letter: {}", record.offset(), record.topic(), e.getMessage());
+            metrics.publication(TrackerMetrics.Outcome.DEAD_LETTER);
         }
     }
 

@@ -92,7 +92,7 @@ final class GeofenceVisits {
         result.visits().forEach(visit -> after.add(stored(visit, entered, next)));
         boolean detectsExit = collection.rule().detection().events().contains(Event.EXIT);
         // A parked device may repeat its last fix. That adds no time to its visits, so their timer has to go on.
-        long running = track == null || last.millisUntil(fix) > 0 ? NO_TIMER : track.getTimerStart();
+        long running = track != null && last.advance(fix).equals(last) ? track.getTimerStart() : NO_TIMER;
         return new CollectionTrack(name, next, topic, running == NO_TIMER ? timerStart : running, detectsExit, after);
     }
 

@@ -51,7 +51,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             this.file = config.watchFile(outcome -> metrics.reloads(outcome).increment())
                     .map(started::add);
             updateCollections();
-            this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status));
+            this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
             this.streams = started.add(new StreamsSupervisor(config, collections::rules, metrics));
             streams.reconcile();
         } catch (WorldUnavailableException | InterruptedException | TimeoutException | RuntimeException e) {

@@ -158,6 +158,17 @@ class TimersTest {
     }
 
     @Test
+    void shouldStartTheDwellTimerAtTheEnterOfADeviceWhoseClockIsStuck() throws Exception {
+        tracker.useFile(DWELL);
+        long stuck = tracker.now();
+        tracker.publish("van/7", tracker.fix(14, 52.5));
+        tracker.pass(ofSeconds(700));
+        tracker.publish("van/7", tracker.fix(13.4, 52.5).setEventTime(stuck));
+
+        assertComesAfter(600, "sites/dwell/site/12");
+    }
+
+    @Test
     void shouldNeitherStartNorEndASilenceByHistory() throws Exception {
         tracker.publish("van/7", history(0));
         assertNothingComes();
