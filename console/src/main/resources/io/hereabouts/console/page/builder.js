@@ -1,9 +1,9 @@
 // The view Build: a form that edits the subscription in the state, and what that selects, on the map.
 
 import { latest, post, session } from './api.js';
+import { choose } from './choices.js';
 import { $, closer, count, fill, h, number } from './dom.js';
 import { mark, nearest } from './editor.js';
-import { choose } from './inspector.js';
 import { draw, geoJson, map, overlay, use } from './map.js';
 import './snippets.js';
 import { state, subscription, update, userProperties, watch } from './state.js';

@@ -1,6 +1,7 @@
 // The card on the map: what was clicked, publishing as it or from there, and "Why not?".
 
 import { get, latest, post, session } from './api.js';
+import { choices } from './choices.js';
 import { $, closer, fill, h, pairs } from './dom.js';
 import { liveClient } from './live.js';
 import { fit, geoJson, map, overlay } from './map.js';
@@ -19,26 +20,6 @@ function close() {
     if ($('inspector').contains(document.activeElement)) $('map').focus({ preventScroll: true });
     fill($('inspector'));
     highlight([]);
-}
-
-const choices = (entities, chosen) =>
-    h(
-        'div.list',
-        entities
-            .slice(0, 8)
-            .map(({ id, name, category }) =>
-                h('button.item', { onclick: () => chosen(id) }, name ?? id, h('span.hint', category)),
-            ),
-    );
-
-/** Passes on the id of one of the entities; asks which if there are several. */
-export function choose(entities, chosen) {
-    const done = (id) => {
-        close();
-        chosen(id);
-    };
-    if (entities.length === 1) done(entities[0].id);
-    else if (entities.length > 1) open('Which one?', choices(entities, done));
 }
 
 async function explain(publication) {
