@@ -7,6 +7,7 @@ import { liveClient } from './live.js';
 import { fit, geoJson, map, overlay } from './map.js';
 import { state, watch } from './state.js';
 import { thingAt } from './things.js';
+import { whyNot } from './why.js';
 
 const highlight = overlay(2);
 const draft = { topic: '', payload: '{"value": 1}' };
@@ -22,13 +23,7 @@ function close() {
     highlight([]);
 }
 
-async function explain(publication) {
-    if (!liveClient) throw new Error('Subscribe under Live first; this then explains what that subscription gets.');
-    const { subscriptions } = await post('explain', { client: liveClient, ...publication });
-    return subscriptions
-        .flatMap(({ steps }) => steps)
-        .map(({ holds, text }) => h('div.item', h(`span.badge.${holds ? 'good' : 'bad'}`, holds ? 'yes' : 'no'), text));
-}
+const explain = (publication) => whyNot(liveClient, publication);
 
 async function publish(publication) {
     await post('publish', { ...publication, qos: 1, retain: false });
