@@ -47,6 +47,7 @@ public final class Console implements AutoCloseable, HealthCheck {
             this.server = Javalin.create(javalin -> {
                 configure(javalin, metrics);
                 javalin.routes.before(new SameOrigin(config));
+                javalin.routes.beforeMatched("/api/*", new ApiDefinition("openapi.json"));
                 logins.addTo(javalin.routes);
                 Routes routes = new Routes(javalin.routes, logins);
                 IndexedWorld indexed =

@@ -7,6 +7,7 @@ import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.importing.ValidatedGeometry;
 import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.QueryParameters;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.JsonProperties;
 import java.util.List;
@@ -24,6 +25,9 @@ record Feature(
         @Nullable Geometry geometry,
         List<String> categories,
         Map<String, String> properties) {
+
+    /** GeoJSON allows other members too, but they would not be stored. {@code bbox} follows from the geometry. */
+    private static final List<String> MEMBERS = List.of("type", "id", "geometry", "categories", "properties", "bbox");
 
     static Feature of(PhysicalEntity entity) {
         return new Feature(
@@ -45,6 +49,11 @@ record Feature(
      */
     static PhysicalEntity read(EntityId id, JsonNode feature) {
         require(feature.path("type").asText().equals("Feature"), "type: expected 'Feature'");
+        feature.fieldNames().forEachRemaining(name -> {
+            if (!MEMBERS.contains(name)) {
+                throw QueryParameters.unknown("field", name, MEMBERS);
+            }
+        });
         require(
                 !feature.hasNonNull("id") || feature.get("id").asText().equals(id.value()),
                 "id: expected '" + id + "', as in the path");

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
@@ -16,18 +17,14 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.runtime.ops.BufferingHandler;
 import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.QueryParameters;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.javalin.http.Context;
 import java.io.IOException;
-import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
@@ -39,6 +36,7 @@ final class Request {
 
     static final ObjectMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .addModule(new SimpleModule()
                     .addSerializer(Instant.class, ToStringSerializer.instance)
@@ -77,35 +75,12 @@ final class Request {
 
     /** A query parameter; empty if it is absent. */
     String query(String name) {
-        requireDecodableQuery();
-        return Objects.requireNonNullElse(http.queryParam(name), "");
+        return parameters().getOrDefault(name, "");
     }
 
-    /** All query parameters by name. Refuses a parameter that is not among the known ones, or is repeated. */
-    Map<String, String> parameters(List<String> known) {
-        requireDecodableQuery();
-        Map<String, String> parameters = new HashMap<>();
-        http.queryParamMap().forEach((name, values) -> {
-            if (name.isEmpty()) {
-                return;
-            }
-            if (!known.contains(name)) {
-                throw new HttpStatusException(
-                        400, name + ": unknown parameter, expected " + (known.isEmpty() ? "none" : "one of " + known));
-            }
-            if (values.size() != 1) {
-                throw new HttpStatusException(400, name + ": expected one value, found " + values.size());
-            }
-            parameters.put(name, values.get(0));
-        });
-        return parameters;
-    }
-
-    /** Javalin silently leaves out the parameters that it cannot decode. */
-    private void requireDecodableQuery() {
-        parsed(
-                "query",
-                () -> URLDecoder.decode(Objects.requireNonNullElse(http.queryString(), ""), StandardCharsets.UTF_8));
+    /** All query parameters by name. The {@link ApiDefinition} has refused those that the endpoint does not take. */
+    Map<String, String> parameters() {
+        return ApiDefinition.parameters(http);
     }
 
     /** A query parameter from 0 to {@code max}. */
@@ -122,8 +97,13 @@ final class Request {
         try {
             return required("body", JSON.readValue(text(http, maxBytes), type));
         } catch (UnrecognizedPropertyException e) {
-            throw new HttpStatusException(
-                    400, e.getPropertyName() + ": unknown, expected one of " + e.getKnownPropertyIds());
+            throw QueryParameters.unknown(
+                    "field",
+                    e.getPropertyName(),
+                    e.getKnownPropertyIds().stream()
+                            .map(String::valueOf)
+                            .sorted()
+                            .toList());
         } catch (JsonMappingException e) {
             throw new HttpStatusException(
                     400,

@@ -55,7 +55,7 @@ final class StateApi {
     }
 
     private Object search(Request request, boolean hasDescriptor) throws Exception {
-        QueryParser parser = new QueryParser(request.parameters(QueryParser.PARAMETERS), request.caller(), world);
+        QueryParser parser = new QueryParser(request.parameters(), request.caller(), world);
         return searches.call(
                 request.caller().owner(),
                 () -> state.search(
@@ -75,12 +75,10 @@ final class StateApi {
     }
 
     private static EntityId id(Request request) {
-        request.parameters(List.of());
         return Request.parsed("id", () -> EntityId.of(request.http().pathParam("id")));
     }
 
     private static List<EntityId> ids(Request request) {
-        request.parameters(List.of());
         List<@Nullable String> given =
                 Request.required("entities", request.body(Forget.class).entities());
         if (given.size() > QueryParser.MAX_LIMIT) {

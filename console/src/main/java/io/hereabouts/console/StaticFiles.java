@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** Serves the page, OpenLayers and the OpenAPI document from the class path, to everybody. Thread-safe. */
 final class StaticFiles {
 
+    /** The route that takes what no other route takes. */
+    static final String ANY_PATH = "/*";
+
     private static final String OPENLAYERS = "/META-INF/resources/webjars/ol/10.7.0/";
     private static final Pattern FILE = Pattern.compile("[\\w-][\\w/-]*\\.\\w+");
 
@@ -31,7 +34,7 @@ final class StaticFiles {
         routes.get("/api/openapi.json", http -> send(http, "", "openapi.json"));
         routes.get("/ol/ol.js", http -> send(http, OPENLAYERS, "dist/ol.js"));
         routes.get("/ol/ol.css", http -> send(http, OPENLAYERS, "ol.css"));
-        routes.get("/*", http -> send(http, "page/", http.path().substring(1)));
+        routes.get(ANY_PATH, http -> send(http, "page/", http.path().substring(1)));
     }
 
     private static void send(Context http, String directory, String file) {

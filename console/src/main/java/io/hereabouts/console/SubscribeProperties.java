@@ -4,6 +4,7 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.QueryParameters;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ final class SubscribeProperties {
     SubscribeProperties(@Nullable Map<String, String> given) {
         Objects.requireNonNullElse(given, Map.<String, String>of()).forEach((name, value) -> {
             if (!KNOWN.contains(name)) {
-                throw new HttpStatusException(400, name + ": unknown, expected one of " + KNOWN);
+                throw QueryParameters.unknown("property", name, KNOWN);
             }
             if (value != null) {
                 // brokers may refuse line breaks in a user property

@@ -204,7 +204,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     /** Serves its {@link #status} and the {@link EdgeRoutes} there. */
     public void serve(OpsEndpoint endpoint) {
         Shares requests = new Shares("requests", 16, Duration.ZERO);
-        endpoint.serve("GET", FieldStatus.PATH, request -> requests.call(request.address(), this::status));
+        endpoint.serve("GET", FieldStatus.PATH, List.of(), request -> requests.call(request.address(), this::status));
         routes.serve(endpoint, endpoint.advertised("localhost"));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.MvtReader;
 import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.TagKeyValueMapConverter;
 import io.hereabouts.bridge.security.HttpAuthenticator;
@@ -26,6 +27,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -157,6 +159,37 @@ class HttpApiIT {
     }
 
     @Test
+    void shouldRefuseUnknownParametersAndFieldsAtEveryEndpoint() throws Exception {
+        ApiClient root = as("root");
+        JsonNode paths = new ObjectMapper()
+                .readTree(root.send("GET", "openapi.json", "").body())
+                .required("paths");
+        for (Map.Entry<String, JsonNode> path : paths.properties()) {
+            String url = path.getKey().substring("/api/".length()).replaceAll("\\{\\w+}", "0");
+            for (String method : List.of("GET", "PUT", "POST", "DELETE")) {
+                JsonNode operation = path.getValue().get(method.toLowerCase(Locale.ROOT));
+                // Without console.background-tiles, the console does not serve that path.
+                if (operation == null || url.startsWith("background/")) {
+                    continue;
+                }
+                assertThat(error(root.expect(400, method, url + "?colour=red", "")))
+                        .startsWith("colour: unknown parameter, expected ");
+                if (!operation.has("requestBody")
+                        || operation.at("/requestBody/content").has("application/json")) {
+                    String body = url.startsWith("entities/") ? "{'type':'Feature','colour':1}" : "{'colour':1}";
+                    assertThat(error(root.expect(400, method, url, body))).containsAnyOf("colour", "takes none");
+                }
+            }
+        }
+        assertThat(error(root.expect(400, "GET", "entities?limt=1", ""))).endsWith("did you mean limit?");
+        assertThat(error(root.expect(400, "GET", "entities?q=a&q=b", ""))).startsWith("q: is repeated");
+        assertThat(error(root.expect(400, "POST", "publish", "{'topic':'a','topic':'b'}")))
+                .contains("topic");
+        assertThat(root.send("GET", "tiles/0/0/0?hide=a&hide=b", "").statusCode())
+                .isEqualTo(200);
+    }
+
+    @Test
     void shouldKeepPermissionsApart() throws Exception {
         ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
         for (String path : List.of("world", "entities", "entities/gate%2F1", "tiles/0/0/0")) {
@@ -279,6 +312,10 @@ class HttpApiIT {
         }
     }
 
+    private static String error(JsonNode answer) {
+        return answer.path("error").asText();
+    }
+
     private static Collection<Geometry> tile(String path) throws Exception {
         return Objects.requireNonNull(MvtReader.loadMvt(
                                 reader.send("GET", "tiles/" + path, "").body(),
@@ -309,8 +346,10 @@ class HttpApiIT {
       greedy: {password: '%1$s', roles: [read]}
       writer: {password: '%1$s', roles: [write]}
       %2$s: {password: '%1$s', roles: [read]}
+      root: {password: '%1$s', roles: [read, write, administer]}
       idle: {password: '%1$s', roles: [none]}
     roles:
+      administer: {permissions: [administer, read-state]}
       none: {permissions: [write-world]}
       read: {permissions: [read-world], subscribe: [{topics: 'open/#'}]}
       write:

@@ -39,10 +39,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueryParser {
 
-    /** The names of all parameters. */
-    public static final List<String> PARAMETERS =
-            List.of("within", "bbox", "near", "category", "prefix", "max-age", "filter", "limit", "after");
-
     /** The most entities that a page can have. */
     public static final int MAX_LIMIT = 10_000;
 
@@ -53,7 +49,7 @@ public final class QueryParser {
     private final WorldModel world;
     private final List<CategoryWarning> categoryWarnings = new ArrayList<>();
 
-    /** @param parameters the decoded values, by names from {@link #PARAMETERS} */
+    /** @param parameters the decoded values, by the names that the OpenAPI document declares */
     public QueryParser(Map<String, String> parameters, Caller caller, WorldModel world) {
         this.parameters = parameters;
         this.caller = caller;

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,14 +82,21 @@ public final class EdgeRoutes {
 
     /** @param address the {@code host:port} at which others reach the endpoint */
     public void serve(OpsEndpoint endpoint, String address) {
-        endpoint.serve("GET", "/edge", route((caller, query) -> summary(caller, address)));
+        endpoint.serve("GET", "/edge", List.of("edge"), route((caller, query) -> summary(caller, address)));
         endpoint.serve(
                 "GET",
                 "/clients",
+                Stream.concat(
+                                Stream.of("edge", "q", "offset", "limit", "id"),
+                                OF_PUBLICATION.stream().sorted())
+                        .toList(),
                 route((caller, query) -> query.containsKey("id") ? client(caller, query) : list(caller, query)));
-        endpoint.serve("GET", "/subscriptions", route(this::subscriptions));
-        endpoint.serve("POST", "/clients/disconnect", route((caller, query) -> disconnect(caller, query, false)));
-        endpoint.serve("DELETE", "/clients", route((caller, query) -> disconnect(caller, query, true)));
+        endpoint.serve(
+                "GET", "/subscriptions", List.of("edge", "client", "offset", "limit"), route(this::subscriptions));
+        List<String> ofClient = List.of("edge", "id");
+        endpoint.serve(
+                "POST", "/clients/disconnect", ofClient, route((caller, query) -> disconnect(caller, query, false)));
+        endpoint.serve("DELETE", "/clients", ofClient, route((caller, query) -> disconnect(caller, query, true)));
     }
 
     private Route route(Handler handler) {

@@ -14,6 +14,7 @@ import java.net.DatagramSocket;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.eclipse.jetty.http.UriCompliance;
@@ -109,9 +110,13 @@ public final class OpsEndpoint implements AutoCloseable {
         return registry;
     }
 
-    /** Answers a method and path, such as {@code GET /clients}, from now on, but never to a web page. */
-    public void serve(String method, String path, Route route) {
-        handler.serve(method, path, route);
+    /**
+     * Answers a method and path, such as {@code GET /clients}, from now on, but never to a web page.
+     *
+     * @param parameters the names of the query parameters that the route takes; any other is refused with 400
+     */
+    public void serve(String method, String path, List<String> parameters, Route route) {
+        handler.serve(method, path, QueryParameters.of(parameters), route);
     }
 
     /** Leaves all paths that begin with this one to an API of its own, which is as public as the metrics. */

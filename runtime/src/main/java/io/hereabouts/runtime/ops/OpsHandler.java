@@ -9,9 +9,6 @@ import io.hereabouts.runtime.ops.PublicApi.Answer;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,9 +45,11 @@ final class OpsHandler extends Handler.Abstract {
     private final boolean isLoopback;
 
     /** By method and path, such as {@code GET /clients}. */
-    private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
+    private final Map<String, Served> routes = new ConcurrentSkipListMap<>();
 
     private final Map<String, PublicApi> apisByPrefix = new ConcurrentSkipListMap<>();
+
+    private record Served(QueryParameters parameters, Route route) {}
 
     /** Computes one answer for all requests that arrive meanwhile, so that any number of them takes one thread. */
     private static final class SharedAnswer {
@@ -78,8 +77,8 @@ final class OpsHandler extends Handler.Abstract {
         this.readiness = new SharedAnswer(() -> json("ready", health.ready()), threads);
     }
 
-    void serve(String method, String path, Route route) {
-        routes.put(method + " " + path, route);
+    void serve(String method, String path, QueryParameters parameters, Route route) {
+        routes.put(method + " " + path, new Served(parameters, route));
     }
 
     void mount(String prefix, PublicApi api) {
@@ -117,9 +116,9 @@ final class OpsHandler extends Handler.Abstract {
             if (method.equals("GET") && path.equals("/health/live")) {
                 return json("live", health.live());
             }
-            Route route = routes.get(method + " " + path);
-            if (route != null) {
-                return answer(route, request);
+            Served served = routes.get(method + " " + path);
+            if (served != null) {
+                return answer(served, request);
             }
             for (var api : apisByPrefix.entrySet()) {
                 if (path.startsWith(api.getKey())) {
@@ -143,19 +142,19 @@ final class OpsHandler extends Handler.Abstract {
         return new Answer(500, TEXT, failure + "\n");
     }
 
-    private Answer answer(Route route, Request request) throws JsonProcessingException {
+    private Answer answer(Served served, Request request) throws JsonProcessingException {
         if (isFromWebPage(request.getHeaders())) {
             return new Answer(
                     403, TEXT, "requests of web pages are refused: expected no Origin, and no foreign Host\n");
         }
         try {
-            String query = request.getHttpURI().getQuery();
-            Object answer = route.answer(new Route.Request(
-                    query == null || query.isEmpty() ? Map.of() : parameters(query),
-                    request.getHeaders().get("Authorization"),
-                    ((InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress())
-                            .getAddress()
-                            .getHostAddress()));
+            Object answer = served.route()
+                    .answer(new Route.Request(
+                            served.parameters().parse(request.getHttpURI().getQuery()),
+                            request.getHeaders().get("Authorization"),
+                            ((InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress())
+                                    .getAddress()
+                                    .getHostAddress()));
             return answer == null
                     ? new Answer(204, TEXT, "")
                     : new Answer(200, JSON, MAPPER.writeValueAsString(answer) + "\n");
@@ -175,18 +174,6 @@ final class OpsHandler extends Handler.Abstract {
                 || (isLoopback
                         && host != null
                         && !LOCAL_OR_LITERAL.matcher(host).matches());
-    }
-
-    private static Map<String, String> parameters(String query) {
-        Map<String, String> parameters = new HashMap<>();
-        for (String parameter : query.split("&", -1)) {
-            String[] parts = parameter.split("=", 2);
-            if (parts.length < 2
-                    || parameters.put(parts[0], URLDecoder.decode(parts[1], StandardCharsets.UTF_8)) != null) {
-                throw new IllegalArgumentException("expected one value for '" + parts[0] + "'");
-            }
-        }
-        return parameters;
     }
 
     private static Answer json(String kind, List<Health> components) {

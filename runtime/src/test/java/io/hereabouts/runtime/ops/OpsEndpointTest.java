@@ -157,7 +157,7 @@ class OpsEndpointTest {
     void shouldServeRoutes() throws Exception {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
             assertThat(get(endpoint, "/clients?id=a").statusCode()).isEqualTo(404);
-            endpoint.serve("GET", "/clients", request -> Optional.ofNullable(
+            endpoint.serve("GET", "/clients", List.of("id"), request -> Optional.ofNullable(
                             request.parameters().get("id"))
                     .filter("a/b&c"::equals)
                     .orElseThrow(() -> new HttpStatusException(404, "none")));
@@ -169,6 +169,8 @@ class OpsEndpointTest {
             assertThat(found.body().strip()).isEqualTo("\"a/b&c\"");
             assertThat(get(endpoint, "/clients?id=other").statusCode()).isEqualTo(404);
             assertThat(get(endpoint, "/clients?id=a&id=b").statusCode()).isEqualTo(400);
+            assertThat(get(endpoint, "/clients?ids=a").body())
+                    .isEqualTo("ids: unknown parameter, expected one of id; did you mean id?\n");
             assertThat(get(endpoint, "/").body()).contains("GET /clients");
         }
     }
@@ -178,8 +180,8 @@ class OpsEndpointTest {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health);
                 Socket rebound = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
             AtomicInteger calls = new AtomicInteger();
-            endpoint.serve("POST", "/count", request -> calls.incrementAndGet());
-            endpoint.serve("GET", "/count", request -> calls.get());
+            endpoint.serve("POST", "/count", List.of(), request -> calls.incrementAndGet());
+            endpoint.serve("GET", "/count", List.of(), request -> calls.get());
             var post = request(endpoint, "/count").POST(BodyPublishers.noBody());
 
             assertThat(send(post).statusCode()).isEqualTo(200);
@@ -280,7 +282,7 @@ class OpsEndpointTest {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health);
                 var stalled = new StalledConnections(endpoint.port())) {
             String large = "x".repeat(5 << 20);
-            endpoint.serve("GET", "/large", request -> large);
+            endpoint.serve("GET", "/large", List.of(), request -> large);
             for (int i = 0; i < 20; i++) {
                 stalled.open(1, "GET /large HTTP/1.0\r\n\r\n");
                 await().pollInterval(Duration.ofMillis(5)).until(() -> stalled.unanswered() == 0);

@@ -1,0 +1,82 @@
+package io.hereabouts.runtime.ops;
+
+import io.hereabouts.model.text.Spelling;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The query parameters that one HTTP endpoint takes. Any other parameter is refused, because a client whose parameter
+ * is ignored gets an answer to a different question. Immutable.
+ *
+ * @param names in the order in which an error message lists them
+ * @param repeatable those of the names that may occur more than once
+ */
+public record QueryParameters(List<String> names, Set<String> repeatable) {
+
+    public static final QueryParameters NONE = of(List.of());
+
+    private static final int MAX_EDITS = 2;
+
+    public QueryParameters {
+        names = List.copyOf(names);
+        repeatable = Set.copyOf(repeatable);
+    }
+
+    /** Returns parameters of which each may occur once. */
+    public static QueryParameters of(Collection<String> names) {
+        return new QueryParameters(List.copyOf(names), Set.of());
+    }
+
+    /**
+     * Returns the first value of each parameter in a query. A parameter without {@code =} has an empty value.
+     *
+     * @param query the part of a URL after {@code ?}, percent-encoded; null if the URL has none
+     * @throws HttpStatusException 400 if a parameter is unknown, repeated, or not correctly percent-encoded
+     */
+    public Map<String, String> parse(@Nullable String query) {
+        Map<String, String> values = new HashMap<>();
+        for (String parameter : Objects.requireNonNullElse(query, "").split("&", -1)) {
+            if (parameter.isEmpty()) {
+                continue;
+            }
+            String[] parts = parameter.split("=", 2);
+            String name = decode("query", parts[0]);
+            if (!names.contains(name)) {
+                throw unknown("parameter", name, names);
+            }
+            String value = parts.length == 2 ? decode(name, parts[1]) : "";
+            if (values.putIfAbsent(name, value) != null && !repeatable.contains(name)) {
+                throw new HttpStatusException(400, name + ": is repeated, expected one value");
+            }
+        }
+        return values;
+    }
+
+    /**
+     * Returns the refusal of an unknown name in a request. It lists the known names, and suggests a similar one.
+     *
+     * @param kind what the name is, such as "parameter" or "field"
+     */
+    public static HttpStatusException unknown(String kind, String name, Collection<String> known) {
+        String expected = known.isEmpty() ? "none" : "one of " + String.join(", ", known);
+        String suggestion = Spelling.nearest(name, known, Math.min(MAX_EDITS, name.length() / 2))
+                .map(meant -> "; did you mean " + meant + "?")
+                .orElse("");
+        return new HttpStatusException(400, name + ": unknown " + kind + ", expected " + expected + suggestion);
+    }
+
+    private static String decode(String name, String text) {
+        try {
+            return URLDecoder.decode(text, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, name + ": has a % without two hexadecimal digits; write % as %25");
+        }
+    }
+}
