@@ -84,12 +84,13 @@ final class EdgeConnection implements AutoCloseable {
         await(connected);
     }
 
-    /**
-     * @param listener must not block: a message is acknowledged when it returns
-     * @return the SUBACK's reason string
-     */
-    Optional<String> subscribe(Mqtt5Subscribe subscribe, Consumer<Mqtt5Publish> listener) throws InterruptedException {
+    /** @param listener must not block: a message is acknowledged when it returns */
+    void listen(Consumer<Mqtt5Publish> listener) {
         client.publishes(MqttGlobalPublishFilter.ALL, listener);
+    }
+
+    /** Returns the SUBACK's reason string. */
+    Optional<String> subscribe(Mqtt5Subscribe subscribe) throws InterruptedException {
         return await(client.subscribe(subscribe)).getReasonString().map(Object::toString);
     }
 

@@ -70,8 +70,13 @@ final class LiveApi {
         LiveBuffer buffer = new LiveBuffer(config.names());
         try (EdgeConnection connection = new EdgeConnection(config, clients, request)) {
             connection.connect(properties(null, asked.location()));
-            Optional<String> reason = connection.subscribe(subscribe, publish -> buffer.add(publish, Instant.now()));
-            new LiveStream(request, logins, world).run(connection, reason.orElse(null), buffer);
+            LiveStatus status = new LiveStatus();
+            connection.listen(status.before(publish -> buffer.add(publish, Instant.now()), subscribe));
+            Optional<String> reason = connection.subscribe(subscribe);
+            if (asked.properties() != null && asked.properties().containsKey("neighborhood")) {
+                connection.subscribe(LiveStatus.SUBSCRIBE);
+            }
+            new LiveStream(request, logins, world).run(connection, reason.orElse(null), buffer, status);
         } catch (IOException e) {
             LOG.debug("The browser has closed a live stream", e);
         } catch (InterruptedException e) {

@@ -25,7 +25,7 @@ final class LiveStream {
 
     private record Subscribed(String type, String client, @Nullable String reason) {}
 
-    private record Closed(String type, @Nullable String reason) {}
+    private record Notice(String type, @Nullable String reason) {}
 
     private final Request request;
     private final Logins logins;
@@ -46,7 +46,7 @@ final class LiveStream {
      * @param reason of the SUBACK
      * @throws IOException if the browser has gone, or has not read for the server's idle timeout
      */
-    void run(EdgeConnection connection, @Nullable String reason, LiveBuffer buffer)
+    void run(EdgeConnection connection, @Nullable String reason, LiveBuffer buffer, LiveStatus status)
             throws IOException, InterruptedException {
         request.http().status(200).contentType("application/x-ndjson").header(BufferingHandler.BUFFERING_HEADER, "no");
         write(new Subscribed("subscribed", connection.id(), reason));
@@ -58,12 +58,16 @@ final class LiveStream {
                 end = "the login has ended";
                 break;
             }
+            Optional<String> problems = status.takeChange();
+            if (problems.isPresent()) {
+                write(new Notice("status", problems.get()));
+            }
             LiveBuffer.Batch batch = buffer.drain(this::place);
             if (isHeartbeat || !batch.messages().isEmpty()) {
                 write(batch);
             }
         }
-        write(new Closed("closed", end));
+        write(new Notice("closed", end));
     }
 
     /** False if the credentials no longer hold. Messages go on without a world: the edge decides on those. */

@@ -228,6 +228,20 @@ class HttpApiIT {
     }
 
     @Test
+    void shouldWithdrawTheWarningOfALiveStreamWhenItNoLongerHolds() throws Exception {
+        String ferries = "{\\'stages\\':[{\\'categories\\':[\\'ferry\\']}]}";
+        try (var stream = reader.live("{'topicFilter':'open/#','properties':{'neighborhood':'" + ferries + "'}}")) {
+            assertThat(reader.line(stream, "status").path("reason").asText()).contains("the category 'ferry'");
+
+            writer.expect(200, "PUT", "entities/ferry", "{'type':'Feature','categories':['ferry'],'geometry':null}");
+            assertThat(reader.line(stream, "status").path("reason").asText()).isEmpty();
+            assertThat(reader.line(stream, "batch").path("received").asInt()).isZero();
+        } finally {
+            writer.send("DELETE", "entities/ferry", "");
+        }
+    }
+
+    @Test
     void shouldEndStreamsWithLogoutAndWithTheirUser() throws Exception {
         ApiClient leaver = as("leaver");
         String cookie = leaver.send("POST", "session", "{'user':'leaver','password':'secret'}")

@@ -70,7 +70,9 @@ function renderMessages() {
     const waiting = liveClient
         ? 'Nothing has arrived yet. Click the map to publish, or to ask why not.'
         : 'Subscribe to see messages.';
-    fill($('no-messages'), shown.length === 0 && (messages.length ? 'No recent message matches the filter.' : waiting));
+    const hidden =
+        paused?.length === 0 ? 'Messages have arrived; press Resume.' : 'No recent message matches the filter.';
+    fill($('no-messages'), shown.length === 0 && (messages.length ? hidden : waiting));
 }
 
 function pause(on) {
@@ -136,9 +138,14 @@ function take(batch) {
     for (const [id, { event }] of new Map(news.toReversed().map((each) => [each.entity ?? each.topic, each]))) {
         if (event.startsWith('exit')) things.delete(id);
     }
-    if (batch.messages.length && !paused) renderMessages();
+    // A paused list keeps its rows, but an empty one must no longer say that nothing has arrived.
+    if (batch.messages.length && !paused?.length) renderMessages();
     renderColours();
     renderFigures(batch);
+}
+
+function renderStatus({ reason }) {
+    fill($('live-status'), h('span.badge.good', { title: `Client ${liveClient}` }, 'Subscribed'), ' ', reason);
 }
 
 function subscribed({ client, reason }) {
@@ -147,7 +154,7 @@ function subscribed({ client, reason }) {
     things.clear();
     fields.clear();
     fill($('live-error'));
-    fill($('live-status'), h('span.badge.good', { title: `Client ${client}` }, 'Subscribed'), ' ', reason);
+    renderStatus({ reason });
     pause(false);
     renderEvents();
 }
@@ -167,6 +174,7 @@ const connect = latest(
         for await (const line of stream('live', wanted, signal)) {
             if (line.type === 'subscribed') subscribed(line);
             else if (line.type === 'batch') take(line);
+            else if (line.type === 'status') renderStatus(line);
             else throw new Error(line.reason);
         }
         throw new Error('The console has ended the stream.');
