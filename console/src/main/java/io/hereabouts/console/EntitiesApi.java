@@ -2,6 +2,7 @@ package io.hereabouts.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.world.ChangeSet;
@@ -10,14 +11,21 @@ import io.hereabouts.resolver.world.WorldStatistics;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.javalin.http.HandlerType;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
 
 /** {@code /api/world} and {@code /api/entities}. Thread-safe. */
 final class EntitiesApi {
 
+    private static final String ENTITY = "/api/entities/<id>";
     private static final int DEFAULT_LIMIT = 20;
     private static final int MAX_LIMIT = 1_000;
+    private static final int MAX_TEXT = 256;
+    private static final int MAX_RADIUS = 10_000;
 
     private record Summary(long version, long entities, @Nullable List<Double> bbox, List<Count> categories) {}
 
@@ -25,7 +33,12 @@ final class EntitiesApi {
 
     private record Matches(int total, List<Match> entities) {}
 
-    private record Match(String id, List<String> categories, @Nullable String name) {}
+    /** @param matched the property that has the text, as {@code key=value}, if neither the id nor the name has it */
+    private record Match(String id, List<String> categories, @Nullable String name, @Nullable String matched) {}
+
+    private record Found(int total, List<Surroundings.Hit> entities) {}
+
+    private record Places(List<Clusters.Cluster> clusters) {}
 
     private final WorldModel world;
     private final IndexedWorld indexed;
@@ -40,17 +53,12 @@ final class EntitiesApi {
     void addTo(Routes routes) {
         routes.add(HandlerType.GET, "/api/world", Permission.READ_WORLD, request -> summary());
         routes.add(HandlerType.GET, "/api/entities", Permission.READ_WORLD, this::search);
-        routes.add(
-                HandlerType.GET, "/api/entities/<id>", Permission.READ_WORLD, request -> Feature.of(existing(request)));
-        routes.add(HandlerType.PUT, "/api/entities/<id>", Permission.WRITE_WORLD, request -> {
-            PhysicalEntity entity = Feature.read(id(request), request.body(JsonNode.class));
-            apply(ChangeSet.upsert(List.of(entity)));
-            return Feature.of(entity);
-        });
-        routes.add(HandlerType.DELETE, "/api/entities/<id>", Permission.WRITE_WORLD, request -> {
-            apply(ChangeSet.delete(List.of(existing(request).id())));
-            return null;
-        });
+        routes.add(HandlerType.GET, "/api/world/at", Permission.READ_WORLD, this::at);
+        routes.add(HandlerType.GET, "/api/world/clusters", Permission.READ_WORLD, this::clusters);
+        routes.add(HandlerType.GET, ENTITY, Permission.READ_WORLD, request -> tagged(request, existing(request)));
+        routes.add(HandlerType.PUT, ENTITY, Permission.WRITE_WORLD, this::put);
+        routes.add(HandlerType.PATCH, ENTITY, Permission.WRITE_WORLD, this::patch);
+        routes.add(HandlerType.DELETE, ENTITY, Permission.WRITE_WORLD, this::delete);
     }
 
     private Summary summary() throws WorldUnavailableException {
@@ -66,15 +74,86 @@ final class EntitiesApi {
     }
 
     private Matches search(Request request) throws WorldUnavailableException {
+        String text = request.query("q");
+        int offset = request.query("offset", 0, Integer.MAX_VALUE);
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
-        List<PhysicalEntity> found = indexed.recent().search(request.query("q"));
+        if (text.length() > MAX_TEXT) {
+            throw new HttpStatusException(400, "q: has " + text.length() + " characters, the limit is " + MAX_TEXT);
+        }
+        WorldIndex index = indexed.recent();
+        Collection<PhysicalEntity> found =
+                text.isBlank() ? index.entities() : index.search().find(text);
         return new Matches(
                 found.size(),
                 found.stream()
+                        .skip(offset)
                         .limit(limit)
-                        .map(each ->
-                                new Match(each.id().value(), Feature.of(each).categories(), WorldIndex.name(each)))
+                        .map(each -> new Match(
+                                each.id().value(),
+                                each.categories().stream().map(Category::path).toList(),
+                                WorldIndex.name(each),
+                                EntitySearch.matchingProperty(each, text).orElse(null)))
                         .toList());
+    }
+
+    private Found at(Request request) throws WorldUnavailableException {
+        Map<String, String> given = request.parameters();
+        Coordinate position = new Coordinate(degrees("lon", given, 180), degrees("lat", given, 90));
+        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        List<Surroundings.Hit> hits = new Surroundings(position, request.query("radius", 0, MAX_RADIUS))
+                .in(indexed.recent(), request.categories("hide"));
+        return new Found(hits.size(), hits.subList(0, Math.min(limit, hits.size())));
+    }
+
+    private static double degrees(String name, Map<String, String> parameters, int max) {
+        String text = Request.required(name, parameters.get(name));
+        if (!text.matches("-?\\d+(\\.\\d+)?") || Math.abs(Double.parseDouble(text)) > max) {
+            throw new HttpStatusException(
+                    400, name + ": is '" + text + "', expected degrees from -" + max + " to " + max);
+        }
+        return Double.parseDouble(text);
+    }
+
+    private Places clusters(Request request) throws WorldUnavailableException {
+        Optional<Category> category = Optional.ofNullable(request.parameters().get("category"))
+                .map(path -> Request.parsed("category", () -> Category.of(path)));
+        return new Places(Clusters.of(indexed.recent().entities().stream()
+                .filter(entity ->
+                        entity.hasGeometry() && category.map(entity::isA).orElse(true))
+                .map(entity -> entity.geometry().getEnvelopeInternal())
+                .toList()));
+    }
+
+    private Feature put(Request request) throws WorldUnavailableException, InterruptedException {
+        PhysicalEntity entity = Feature.read(id(request), request.body(JsonNode.class));
+        synchronized (this) {
+            EntityTag.checkPreconditions(request.http(), entity.id(), world.entity(entity.id()));
+            apply(ChangeSet.upsert(List.of(entity)));
+        }
+        return tagged(request, entity);
+    }
+
+    private synchronized Feature patch(Request request) throws WorldUnavailableException, InterruptedException {
+        PhysicalEntity entity = Feature.patch(unchanged(request), request.body(JsonNode.class));
+        apply(ChangeSet.upsert(List.of(entity)));
+        return tagged(request, entity);
+    }
+
+    private synchronized @Nullable Void delete(Request request) throws WorldUnavailableException, InterruptedException {
+        apply(ChangeSet.delete(List.of(unchanged(request).id())));
+        return null;
+    }
+
+    private static Feature tagged(Request request, PhysicalEntity entity) {
+        request.http().header("ETag", EntityTag.of(entity));
+        return Feature.of(entity);
+    }
+
+    /** The existing entity, if it meets the preconditions of the request. */
+    private PhysicalEntity unchanged(Request request) throws WorldUnavailableException {
+        PhysicalEntity entity = existing(request);
+        EntityTag.checkPreconditions(request.http(), entity.id(), Optional.of(entity));
+        return entity;
     }
 
     private PhysicalEntity existing(Request request) throws WorldUnavailableException {

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.ops.BufferingHandler;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.QueryParameters;
@@ -25,7 +26,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 
@@ -81,6 +84,12 @@ final class Request {
     /** All query parameters by name. The {@link ApiDefinition} has refused those that the endpoint does not take. */
     Map<String, String> parameters() {
         return ApiDefinition.parameters(http);
+    }
+
+    /** The values of a query parameter that may be repeated, as categories. */
+    Set<Category> categories(String name) {
+        return parsed(
+                name, () -> http.queryParams(name).stream().map(Category::of).collect(Collectors.toSet()));
     }
 
     /** A query parameter from 0 to {@code max}. */

@@ -12,7 +12,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,9 +51,7 @@ final class TilesApi {
     private @Nullable Void send(Request request) throws WorldUnavailableException, IOException {
         Context http = request.http();
         Tile tile = Tile.of(http);
-        Set<Category> hidden = Request.parsed(
-                "hide",
-                () -> http.queryParams("hide").stream().map(Category::of).collect(Collectors.toSet()));
+        Set<Category> hidden = request.categories("hide");
         WorldIndex index = world.recent();
         Key key = new Key(index.version(), tile, hidden);
         byte[] gzip = compressed.getIfPresent(key);

@@ -1,12 +1,14 @@
 package io.hereabouts.console;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.world.WorldStatistics;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -14,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.index.strtree.STRtree;
 
-/** One version of the world, by id and by place. Immutable. */
+/** One version of the world, by id, by place and by text. Thread-safe. */
 final class WorldIndex {
 
     private final long version;
     private final Map<EntityId, PhysicalEntity> byId = new LinkedHashMap<>();
     private final STRtree byPlace = new STRtree();
     private final WorldStatistics statistics;
+
+    private @Nullable EntitySearch search;
 
     WorldIndex(long version, List<PhysicalEntity> entities) {
         this.version = version;
@@ -51,20 +55,21 @@ final class WorldIndex {
         byPlace.query(box, entity -> each.accept((PhysicalEntity) entity));
     }
 
-    /** Those with the text in their id or name, in either case; in the order of ids, but an equal id first. O(n). */
-    List<PhysicalEntity> search(String text) {
-        String lower = text.toLowerCase(Locale.ROOT);
-        return byId.values().stream()
-                .filter(entity -> contains(entity.id().value(), lower) || contains(name(entity), lower))
-                .sorted(Comparator.comparing(entity -> !entity.id().value().equals(text)))
-                .toList();
+    /** All entities, in the order of their ids. */
+    Collection<PhysicalEntity> entities() {
+        return Collections.unmodifiableCollection(byId.values());
     }
 
+    /** The search by text. The first call prepares it, in O(n), because most versions of a world are never searched. */
+    synchronized EntitySearch search() {
+        if (search == null) {
+            search = new EntitySearch(entities());
+        }
+        return search;
+    }
+
+    /** The {@linkplain EntityProperties#displayName display name} of an entity, or null if it has none. */
     static @Nullable String name(PhysicalEntity entity) {
-        return entity.properties().values().get("name");
-    }
-
-    private static boolean contains(@Nullable String text, String lower) {
-        return text != null && text.toLowerCase(Locale.ROOT).contains(lower);
+        return entity.properties().displayName().orElse(null);
     }
 }

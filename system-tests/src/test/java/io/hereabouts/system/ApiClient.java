@@ -17,6 +17,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Calls the console's API, and checks each answer against the OpenAPI document that the console serves. */
 final class ApiClient {
@@ -36,6 +37,13 @@ final class ApiClient {
         try (InputStream in = console.resolve("/api/openapi.json").toURL().openStream()) {
             this.openApi = JSON.readTree(in);
         }
+    }
+
+    /** A client that sends one more header. */
+    ApiClient with(String name, String value) throws IOException {
+        return new ApiClient(
+                console,
+                Stream.concat(Stream.of(headers), Stream.of(name, value)).toArray(String[]::new));
     }
 
     /** @param body JSON with single quotes */

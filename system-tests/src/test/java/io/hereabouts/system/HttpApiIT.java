@@ -112,6 +112,16 @@ class HttpApiIT {
         assertThat(tile("1/1/0?hide=zone")).hasSize(1);
         assertThat(reader.expect(200, "GET", "entities?q=nor", "").path("entities"))
                 .hasSize(1);
+        assertThat(reader.expect(200, "GET", "entities?offset=1&limit=1", "")
+                        .at("/entities/0/name")
+                        .asText())
+                .isEqualTo("North");
+        assertThat(reader.expect(200, "GET", "world/at?lon=0&lat=20&hide=a&hide=b", "")
+                        .at("/entities/0/name")
+                        .asText())
+                .isEqualTo("North");
+        assertThat(reader.expect(200, "GET", "world/clusters?category=zone", "").at("/clusters/0/bbox"))
+                .hasToString("[-20.0,10.0,100.0,80.0]");
         assertThat(reader.expect(200, "POST", "resolve", "{'stages':[{'references':['gate/1'],'categories':['zone']}]}")
                         .at("/stages/0/features"))
                 .hasSize(1);
@@ -120,6 +130,29 @@ class HttpApiIT {
         reader.expect(404, "GET", path, "");
         assertThat(tile("1/1/0")).hasSize(1);
         assertThat(reader.send("GET", "entities/gate/1", "").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void shouldWriteAnEntityOnlyIfThePreconditionHolds() throws Exception {
+        String path = "entities/gate%2F2";
+        ApiClient creator = writer.with("If-None-Match", "*");
+        JsonNode created = creator.expect(200, "PUT", path, POINT);
+        creator.expect(412, "PUT", path, POINT);
+        ApiClient editor = writer.with(
+                "If-Match",
+                reader.send("GET", path, "").headers().firstValue("ETag").orElseThrow());
+
+        JsonNode named = editor.expect(200, "PATCH", path, "{'properties':{'gate_name':'East'}}");
+
+        assertThat(named.path("name").asText()).isEqualTo("East");
+        assertThat(named.path("geometry")).isEqualTo(created.path("geometry"));
+        editor.expect(412, "PATCH", path, "{'properties':{}}");
+        editor.expect(412, "PUT", path, POINT);
+        editor.expect(412, "DELETE", path, "");
+        writer.expect(400, "PATCH", path, "{'property':{}}");
+        reader.expect(403, "PATCH", path, "{}");
+        assertThat(reader.expect(200, "GET", path, "")).isEqualTo(named);
+        writer.expect(204, "DELETE", path, "");
     }
 
     @Test
@@ -149,6 +182,10 @@ class HttpApiIT {
         }
         writer.expect(413, "PUT", "entities/bad", " ".repeat((2 << 20) + 1));
         reader.expect(400, "GET", "tiles/1/2/0", "");
+        for (String path :
+                List.of("entities?query=a", "entities?offset=-1", "world/at?lon=1", "world/at?lon=1&lat=91")) {
+            reader.expect(400, "GET", path, "");
+        }
         reader.expect(400, "POST", "live", "{'topicFilter':'open/#','properties':{'content-filter':'x'}}");
         reader.expect(403, "POST", "live", "{'topicFilter':'open/#','properties':{'geofence':'x'}}");
         assertThat(reader.expect(422, "POST", "resolve", "{'stages':[{'references':['x'],'categories':['gate']}]}")
@@ -192,7 +229,8 @@ class HttpApiIT {
     @Test
     void shouldKeepPermissionsApart() throws Exception {
         ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
-        for (String path : List.of("world", "entities", "entities/gate%2F1", "tiles/0/0/0")) {
+        for (String path :
+                List.of("world", "world/at", "world/clusters", "entities", "entities/gate%2F1", "tiles/0/0/0")) {
             anonymous.expect(401, "GET", path, "");
             writer.expect(403, "GET", path, "");
         }

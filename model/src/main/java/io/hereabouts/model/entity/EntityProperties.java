@@ -1,9 +1,14 @@
 package io.hereabouts.model.entity;
 
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * What is known of a physical entity besides its geometry and categories, such as its name: texts by property name. An
@@ -32,6 +37,11 @@ public record EntityProperties(Map<String, String> values) {
     private static final int MAX_PROPERTIES = 256;
     private static final int MAX_CHARACTERS = 16_384;
 
+    private static final List<String> NAMING_PROPERTIES = List.of("name", "title", "label");
+
+    /** A key with a colon, such as OpenStreetMap's {@code source:alt_name}, is about something else than the entity. */
+    private static final Pattern COMPOUND_NAME = Pattern.compile("[^:]*(?:[ _-](?i:name)|\\p{Ll}Name)");
+
     public EntityProperties {
         Map<String, String> kept = new HashMap<>();
         int characters = 0;
@@ -54,6 +64,32 @@ public record EntityProperties(Map<String, String> values) {
         return !text.isEmpty()
                 && text.chars().noneMatch(c -> Character.isISOControl(c) && c != '\t' && c != '\n' && c != '\r')
                 && Utf16.unpairedSurrogate(text) < 0;
+    }
+
+    /**
+     * The text by which an entity is shown to people. It is the value of the first of these properties, whatever their
+     * case: {@code name}, {@code title}, {@code label}, and one whose last word is "name", such as {@code stop_name} or
+     * {@code siteName}. Of several properties of that last kind, the first in the order of names counts.
+     *
+     * @return empty if there is no such property
+     */
+    public Optional<String> displayName() {
+        if (values.containsKey("name")) {
+            return Optional.of(values.get("name"));
+        }
+        return values.keySet().stream()
+                .filter(key -> precedence(key) >= 0)
+                .min(Comparator.comparingInt(EntityProperties::precedence).thenComparing(Comparator.naturalOrder()))
+                .map(values::get);
+    }
+
+    /** The lower the result, the better the property names an entity; -1 if it does not name one. */
+    private static int precedence(String key) {
+        String lower = key.toLowerCase(Locale.ROOT);
+        if (NAMING_PROPERTIES.contains(lower)) {
+            return NAMING_PROPERTIES.indexOf(lower);
+        }
+        return lower.endsWith("name") && COMPOUND_NAME.matcher(key).matches() ? NAMING_PROPERTIES.size() : -1;
     }
 
     /** In the order of names. */

@@ -3,10 +3,22 @@ package io.hereabouts.model.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EntityPropertiesTest {
+
+    @Test
+    void shouldTakeTheDisplayNameFromTheBestProperty() {
+        Map<String, String> values = new HashMap<>(Map.of("noname", "yes", "source:alt_name", "survey"));
+        assertThat(new EntityProperties(values).displayName()).isEmpty();
+
+        for (String better : List.of("stop_name", "siteName", "Customer Name", "label", "Title", "NAME", "name")) {
+            values.put(better, "value of " + better);
+            assertThat(new EntityProperties(values).displayName()).contains("value of " + better);
+        }
+    }
 
     @Test
     void shouldLeaveOutWhatCannotBeKept() {
