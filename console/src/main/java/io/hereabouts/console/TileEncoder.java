@@ -16,17 +16,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.locationtech.jts.algorithm.locate.SimplePointInAreaLocator;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.Point;
 import org.locationtech.jts.geom.util.GeometryExtracter;
 import org.locationtech.jts.simplify.DouglasPeuckerSimplifier;
 
-/** Makes Mapbox Vector Tiles of the world, with features in drawing order: large polygons first. No state. */
+/**
+ * Makes Mapbox Vector Tiles of the world. No state.
+ *
+ * <p>The layer {@code world} has the entities in drawing order, large polygons first. The layer {@code labels} has one
+ * point for each named area. That point is in only one tile, so an area that spans several tiles is labelled once.
+ */
 final class TileEncoder {
 
     static final String LAYER = "world";
+    static final String LABEL_LAYER = "labels";
     static final int MAX_FEATURES = 8_000;
+
+    private static final Category BUILDING = Category.of("building");
 
     // in pixels
     private static final int MARGIN = 16;
@@ -48,6 +58,7 @@ final class TileEncoder {
         Envelope clip = square.copy();
         clip.expandBy(MARGIN);
         List<Geometry> features = new ArrayList<>();
+        List<Geometry> labels = new ArrayList<>();
         for (Candidate candidate : thinned(candidates(world, tile, clip, hidden))) {
             Geometry simple = DouglasPeuckerSimplifier.simplify(
                     tile.toPixels(candidate.entity().geometry()), TOLERANCE);
@@ -55,10 +66,15 @@ final class TileEncoder {
                     JtsAdapter.createTileGeom(simple, square, clip, simple.getFactory(), MvtLayerParams.DEFAULT, null);
             if (clipped != null && !clipped.isEmpty()) {
                 features.add(feature(clipped, candidate));
+                if (candidate.dimension() == 2 && WorldIndex.name(candidate.entity()) != null) {
+                    label(simple, candidate, square).ifPresent(labels::add);
+                }
             }
         }
         return MvtEncoder.encode(
-                new JtsMvt(new JtsLayer(LAYER, features)), MvtLayerParams.DEFAULT, new UserDataKeyValueMapConverter());
+                new JtsMvt(new JtsLayer(LAYER, features), new JtsLayer(LABEL_LAYER, labels)),
+                MvtLayerParams.DEFAULT,
+                new UserDataKeyValueMapConverter());
     }
 
     private static List<Candidate> candidates(WorldIndex world, Tile tile, Envelope clip, Set<Category> hidden) {
@@ -67,7 +83,8 @@ final class TileEncoder {
         world.near(tile.toDegrees(clip), entity -> entity.categories().stream()
                 .filter(own ->
                         shown.computeIfAbsent(own, unused -> hidden.stream().noneMatch(each -> each.selects(own))))
-                .findFirst()
+                // A building that is also a shop or a school is drawn as a building.
+                .min(Comparator.comparing(own -> !BUILDING.selects(own)))
                 .map(category -> new Candidate(
                         entity,
                         category,
@@ -106,11 +123,31 @@ final class TileEncoder {
         // where a geometry touches the border, clipping leaves parts of a lower dimension
         String type = List.of("Point", "LineString", "Polygon").get(candidate.dimension());
         Geometry feature = clipped.getFactory().buildGeometry(GeometryExtracter.extract(clipped, type));
-        Map<String, String> attributes = new HashMap<>();
+        feature.setUserData(attributes(candidate));
+        return feature;
+    }
+
+    /** Returns the point for the name of an area, if that point is in this tile. */
+    private static Optional<Geometry> label(Geometry area, Candidate candidate, Envelope square) {
+        Point centroid = area.getCentroid();
+        Point inside = SimplePointInAreaLocator.isContained(centroid.getCoordinate(), area)
+                ? centroid
+                : area.getInteriorPoint();
+        if (!square.covers(inside.getCoordinate())) {
+            return Optional.empty();
+        }
+        Geometry label = JtsAdapter.createTileGeom(inside, square, inside.getFactory(), MvtLayerParams.DEFAULT, null);
+        Map<String, Object> attributes = attributes(candidate);
+        attributes.put("size", Math.round(Math.sqrt(area.getArea())));
+        label.setUserData(attributes);
+        return Optional.of(label);
+    }
+
+    private static Map<String, Object> attributes(Candidate candidate) {
+        Map<String, Object> attributes = new HashMap<>();
         attributes.put("id", candidate.entity().id().value());
         attributes.put("category", candidate.category().path());
         Optional.ofNullable(WorldIndex.name(candidate.entity())).ifPresent(name -> attributes.put("name", name));
-        feature.setUserData(attributes);
-        return feature;
+        return attributes;
     }
 }

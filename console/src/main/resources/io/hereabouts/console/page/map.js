@@ -1,9 +1,10 @@
 // The map, and the one tool that has its clicks at a time.
 
 import { session } from './api.js';
+import { worldStyle } from './basemap.js';
 import { $, fill, h, number } from './dom.js';
 import { state, update, watch } from './state.js';
-import { dimension, overlayStyle, scheme, worldStyle } from './styles.js';
+import { dimension, overlayStyle, scheme } from './styles.js';
 
 export const geoJson = new ol.format.GeoJSON({ featureProjection: 'EPSG:3857' });
 export const tiles = new ol.source.VectorTile({ format: new ol.format.MVT(), maxZoom: 18 });

@@ -1,11 +1,12 @@
 // The view World: search and categories. It keeps the tiles at the newest world version.
 
 import { get, latest, poll, session } from './api.js';
+import { categoryColour } from './basemap.js';
 import { $, count, fill, h, number } from './dom.js';
 import { inspect } from './inspector.js';
 import { fit, map, tiles } from './map.js';
 import { state, update, watch } from './state.js';
-import { categoryColour, scheme } from './styles.js';
+import { scheme } from './styles.js';
 
 /** Up to so many categories, the tree begins expanded. */
 const FEW = 20;
