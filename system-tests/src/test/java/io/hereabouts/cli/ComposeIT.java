@@ -8,11 +8,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.launcher.Component;
+import io.hereabouts.launcher.demo.town.Town;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -52,7 +52,6 @@ import org.yaml.snakeyaml.Yaml;
 class ComposeIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath();
-    private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String OLD_EDGE_ID = "edge-of-version-1";
 
@@ -167,9 +166,11 @@ class ComposeIT {
 
     @Test
     void shouldRunAClientExampleOnTheWorldInPostgis() throws Exception {
-        String descriptor = CITY.twoStageDescriptor();
+        String descriptor =
+                """
+                {"stages": [{"references": ["zone/1"], "categories": ["detector"], "where": {"relation": "coveredBy"}}]}""";
         Path file = Files.writeString(directory.resolve("near.json"), descriptor);
-        String member = new Oracle(CITY.entities(), List.of())
+        String member = new Oracle(Town.generate(Town.DEFAULT_SEED).entities(), List.of())
                 .resolve(new DescriptorParser(DescriptorLimits.DEFAULT).parse(descriptor))
                 .first();
 

@@ -103,7 +103,7 @@ final class PostgisWorldCommandsIT {
         run("world", "generate");
 
         assertThat(run("world", "delete", "--category", "parking", "--yes").out())
-                .contains("72 entities deleted");
+                .contains("6 entities deleted");
         assertThat(run("world", "list").out()).contains("detector").doesNotContain("parking");
 
         run("world", "delete", "--all", "--yes");

@@ -42,6 +42,7 @@ class ReadmeIT {
     private static final Pattern PROGRAM = Pattern.compile("^(\\./|(docker|mosquitto_.ub|kcat|curl|echo|printf|cat) )");
     private static final Pattern LEFT_OUT = Pattern.compile("^(\\./verify|docker compose)");
     private static final Pattern DEMO = Pattern.compile("^\\./hereabouts demo(?! --field)");
+    private static final Pattern ENDS_WITH_URL = Pattern.compile("console: http://.*:(\\d+)\\S*\\n\\z");
     private static final Pattern SUBSCRIBER = Pattern.compile("^(\\./hereabouts sub|mosquitto_sub|kcat [^|#]*-C) ");
     private static final Pattern KEEPS_RUNNING = Pattern.compile("^\\./hereabouts up\\b|\\s# .*(terminal|Ctrl-C)");
     private static final Pattern READY = Pattern.compile("(?m)^(console: |subscribed as |\\w+ ready\\b)");
@@ -101,7 +102,13 @@ class ReadmeIT {
             System.out.println("left out: " + line);
         } else if (finds(DEMO, line)) {
             ShellCommand demo = start(line);
-            awaitReady(demo, () -> demo.standardOutput().contains(" vehicles at "));
+            awaitReady(demo, () -> finds(ENDS_WITH_URL, demo.standardOutput()));
+            Matcher url = ENDS_WITH_URL.matcher(demo.standardOutput());
+            assertThat(url.find()).as("%s", demo).isTrue();
+            Http console = new Http(Integer.parseInt(url.group(1)));
+            awaitReady(
+                    demo, () -> console.get("/api/state?prefix=detector").body().contains("detector/"));
+            assertThat(demo.standardOutput()).containsPattern(ENDS_WITH_URL);
             demo.terminate();
             assertThat(demo.output()).contains("all invariants hold");
         } else if (line.startsWith("mosquitto_sub ")) {

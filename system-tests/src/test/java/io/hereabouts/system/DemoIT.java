@@ -1,13 +1,16 @@
 package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.demo.Demo;
 import io.hereabouts.launcher.demo.FieldDemo;
+import io.hereabouts.launcher.demo.town.Town;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -30,14 +33,27 @@ class DemoIT {
     @Test
     void shouldAccountForEveryDelivery() throws Exception {
         StackSettings settings = Settings.load(
-                Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
+                Optional.empty(),
+                Map.of(
+                        "data",
+                        directory.toString(),
+                        "tracker.file",
+                        Demo.writeTrackerFile(directory).toString(),
+                        "kafka.port",
+                        "0",
+                        "mqtt.port",
+                        "0"),
+                Map.of());
         MeterRegistry metrics = new SimpleMeterRegistry();
-        SeededCity city = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
+        Town town = Town.generate(Town.DEFAULT_SEED);
         List<String> lines = new CopyOnWriteArrayList<>();
-        try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, city.entities())) {
-            Demo demo = new Demo(city, "127.0.0.1", stack.mqttPort(), 100, metrics, lines::add);
+        try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, town.entities());
+                MqttTestClient events = MqttTestClient.connected(stack.mqttPort(), "events")) {
+            stack.startTracker(metrics);
+            events.subscribe("$hereabouts/events/#", MqttQos.AT_LEAST_ONCE);
+            Demo demo = new Demo(town, "127.0.0.1", stack.mqttPort(), 100, metrics, lines::add, lines::add);
 
-            boolean balanced = demo.run(Duration.ofSeconds(5), new CountDownLatch(1));
+            boolean balanced = demo.run(Duration.ofSeconds(12), new CountDownLatch(1));
 
             lines.stream().skip(Math.max(0, lines.size() - 12)).forEach(System.out::println);
             assertThat(balanced).isTrue();
@@ -45,6 +61,10 @@ class DemoIT {
             assertThat(lines)
                     .map(line -> line.replaceAll(" +", " "))
                     .containsSubsequence("depot bus/1 enter depot", "depot bus/1 exit depot");
+            await().untilAsserted(() -> assertThat(events.payloads())
+                    .anyMatch(event -> event.contains("Bus Depot"))
+                    .anyMatch(event -> event.contains("stop/"))
+                    .noneMatch(event -> event.contains("detector/")));
         }
     }
 

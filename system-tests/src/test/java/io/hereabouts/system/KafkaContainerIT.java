@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.demo.Demo;
+import io.hereabouts.launcher.demo.town.Town;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -49,17 +49,17 @@ class KafkaContainerIT {
                         "world.postgis.password", database.password()),
                 Map.of());
         MeterRegistry metrics = new SimpleMeterRegistry();
-        SeededCity city = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
+        Town town = Town.generate(Town.DEFAULT_SEED);
         List<String> lines = new CopyOnWriteArrayList<>();
 
-        try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, city.entities())) {
-            boolean invariantsHold = new Demo(city, "127.0.0.1", stack.mqttPort(), 100, metrics, lines::add)
+        try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, town.entities())) {
+            boolean invariantsHold = new Demo(town, "127.0.0.1", stack.mqttPort(), 100, metrics, lines::add, lines::add)
                     .run(Duration.ofSeconds(5), new CountDownLatch(1));
 
             assertThat(invariantsHold).as("%s", lines).isTrue();
             assertThat(lines).anyMatch(line -> line.contains("in two-stage"));
         }
         assertThat(database.sql("SELECT count(*) FROM hereabouts.entity"))
-                .isEqualTo(String.valueOf(city.entities().size()));
+                .isEqualTo(String.valueOf(town.entities().size()));
     }
 }

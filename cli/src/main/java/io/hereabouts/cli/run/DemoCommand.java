@@ -7,12 +7,12 @@ import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.launcher.StartException;
 import io.hereabouts.launcher.demo.Demo;
 import io.hereabouts.launcher.demo.FieldDemo;
+import io.hereabouts.launcher.demo.town.Town;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.DurationConverter;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.testkit.city.SeededCity;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,14 +30,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code demo}: everything at once, with a generated city. */
+/**
+ * {@code demo}: everything at once, in a generated town. Like other servers, the command prints its addresses and then
+ * stays quiet, so the console's URL remains the last line.
+ */
 @Command(
         name = "demo",
         description = {
-            "Runs the whole stack with a generated city, and publishes and subscribes in it.",
-            "Starts the embedded stack, subscribes three neighborhoods and a plain topic filter, publishes readings of the"
-                    + " city's detectors, lets buses enter and leave a depot, and prints what arrives."
-                    + " Exit code 0 if all that was expected came."
+            "Runs the whole stack in a generated town with buses and traffic detectors, and prints the URL of its map.",
+            "Subscribes to the detectors with three neighborhoods and a plain topic filter, and to the buses that enter"
+                    + " and leave the depot. At the end, it prints how many messages were expected and delivered."
+                    + " The exit code is 0 if all of them arrived."
         })
 public final class DemoCommand implements Callable<Integer> {
 
@@ -72,6 +76,11 @@ public final class DemoCommand implements Callable<Integer> {
             description = "show a field edge that loses its uplink, goes on, and catches up; for 15s by default")
     private boolean field;
 
+    @Option(
+            names = {"-v", "--verbose"},
+            description = "also print each message that a subscriber receives")
+    private boolean verbose;
+
     @Spec
     private CommandSpec spec;
 
@@ -104,6 +113,8 @@ public final class DemoCommand implements Callable<Integer> {
                 Map.of(
                         "data",
                         directory.toString(),
+                        "tracker.file",
+                        Demo.writeTrackerFile(directory).toString(),
                         "kafka.port",
                         "0",
                         "console.port",
@@ -114,22 +125,31 @@ public final class DemoCommand implements Callable<Integer> {
                         String.valueOf(port)),
                 Map.of());
         ProcessHealth health = EmbeddedStack.health();
-        SeededCity city = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
-        print("starting Kafka, resolver, router, tracker and an MQTT edge in this process …");
+        spec.commandLine()
+                .getErr()
+                .println("starting Kafka, resolver, router, tracker and an MQTT edge in this process …");
+        Town town = Town.generate(Town.DEFAULT_SEED);
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
                 EmbeddedStack stack =
-                        EmbeddedStack.launch(settings, endpoint.metrics(), city.entities(), health, line -> {})) {
-            print("console: " + stack.startConsole(endpoint.metrics()).url());
+                        EmbeddedStack.launch(settings, endpoint.metrics(), town.entities(), health, line -> {})) {
+            String console =
+                    "console: " + stack.startConsole(endpoint.metrics()).url();
             stack.serve(endpoint);
             stack.startTracker(endpoint.metrics());
             if (field) {
+                print(console);
                 return new FieldDemo(directory.resolve("bus"), stack.mqttPort(), rate, this::print).run(limit, end);
             }
-            print("a city of " + city.entities().size() + " entities; MQTT on 127.0.0.1:" + stack.mqttPort()
-                    + ": any MQTT 5 client can join, for example");
-            print("  ./hereabouts sub -p " + stack.mqttPort() + " -t 'traffic/#' -v");
+            print("A town with " + town.busLines().size() + " bus lines and "
+                    + town.all("detector").size() + " traffic detectors is running"
+                    + (duration == null ? " until Ctrl-C." : " for " + duration + "."));
+            print("MQTT: 127.0.0.1:" + stack.mqttPort() + ", try: ./hereabouts sub -p " + stack.mqttPort()
+                    + " -t 'vehicles/#' -v");
             print("metrics and health: http://127.0.0.1:" + endpoint.port() + "/metrics, /health/ready");
-            return new Demo(city, "127.0.0.1", stack.mqttPort(), rate, endpoint.metrics(), this::print).run(limit, end);
+            print(console);
+            Consumer<String> trace = verbose ? line -> printOrEnd(line, end) : line -> {};
+            return new Demo(town, "127.0.0.1", stack.mqttPort(), rate, endpoint.metrics(), this::print, trace)
+                    .run(limit, end);
         }
     }
 
@@ -137,6 +157,14 @@ public final class DemoCommand implements Callable<Integer> {
         return InputException.checked(
                 "--for: ",
                 () -> DurationConverter.parse(Objects.requireNonNullElse(duration, field ? "15s" : "36500d")));
+    }
+
+    /** Ends the demo when nobody reads its output any more, as in {@code demo -v | head}. */
+    private void printOrEnd(String line, CountDownLatch end) {
+        print(line);
+        if (spec.commandLine().getOut().checkError()) {
+            end.countDown();
+        }
     }
 
     private void print(String line) {

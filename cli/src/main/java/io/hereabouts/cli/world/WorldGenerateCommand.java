@@ -1,14 +1,13 @@
 package io.hereabouts.cli.world;
 
 import io.hereabouts.cli.common.Connections;
-import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.launcher.demo.town.Town;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.testkit.city.SeededCity;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,21 +18,18 @@ import picocli.CommandLine.Spec;
 /** {@code world generate}. */
 @Command(
         name = "generate",
-        description = "Generates a city: zones, roads, car parks, detectors; the same for the same seed and size.")
+        description = "Generates the demo's town: zones, streets, buildings, bus stops and detectors.")
 final class WorldGenerateCommand implements Callable<Integer> {
 
     @Mixin
     private SettingsOptions options;
 
-    @Option(names = "--seed", paramLabel = "N", defaultValue = "17", description = "default ${DEFAULT-VALUE}")
-    private long seed;
-
     @Option(
-            names = "--size",
+            names = "--seed",
             paramLabel = "N",
-            defaultValue = "6",
-            description = "zones along each side, 3 to 200; default ${DEFAULT-VALUE}")
-    private int size;
+            defaultValue = "" + Town.DEFAULT_SEED,
+            description = "another seed gives another town; default ${DEFAULT-VALUE}")
+    private long seed;
 
     @Option(names = "--json", description = "print the summary as JSON")
     private boolean json;
@@ -41,20 +37,20 @@ final class WorldGenerateCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    private record Made(long seed, int size, int entities) {}
+    private record Made(long seed, int entities) {}
 
     @Override
     public Integer call() throws Exception {
-        SeededCity city = InputException.checked("--size: ", () -> SeededCity.generate(seed, size));
+        Town town = Town.generate(seed);
         StackSettings settings = options.load();
         try (WorldTarget target = Connections.target(settings, Wiring.of(settings))) {
-            for (PhysicalEntity entity : city.entities()) {
+            for (PhysicalEntity entity : town.entities()) {
                 target.upsert(entity);
             }
             target.finish();
         }
-        int count = city.entities().size();
-        spec.commandLine().getOut().println(json ? Json.of(new Made(seed, size, count)) : count + " entities");
+        int count = town.entities().size();
+        spec.commandLine().getOut().println(json ? Json.of(new Made(seed, count)) : count + " entities");
         return 0;
     }
 }

@@ -5,15 +5,12 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.model.entity.Category;
+import io.hereabouts.launcher.demo.town.Town;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.model.geofence.Circle;
-import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
-import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.guarantee.DeliveryAccounting;
 import io.hereabouts.testkit.guarantee.Guarantees;
 import io.hereabouts.testkit.guarantee.NoDeliveryOutsideFilter;
@@ -25,10 +22,16 @@ import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,11 +40,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.locationtech.jts.geom.Point;
 
 /**
- * Subscribes three neighborhoods of a made-up city and a plain topic filter, lets its detectors publish, prints what
- * arrives, and compares it with what a brute-force oracle expects. Meanwhile {@link DemoBuses} drive.
+ * Lets the detectors of a generated town publish, and subscribes to them with three neighborhoods and a plain topic
+ * filter. Compares what arrives with what a brute-force oracle expects. Meanwhile {@link DemoBuses} drive.
  */
 public final class Demo {
 
@@ -49,14 +51,36 @@ public final class Demo {
     static final String TOPIC = "traffic/readings";
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final double GEOFENCE_METRES = 1_000;
+    /** The detectors in the central zone. */
+    private static final String ONE_STAGE =
+            """
+            {"stages": [{"references": ["zone/1"], "categories": ["detector"], "where": {"relation": "coveredBy"}}]}""";
 
-    private final SeededCity city;
+    /** The detectors within 40 m of the major roads that cross the central zone. */
+    private static final String TWO_STAGES =
+            """
+            {"stages": [
+              {"references": ["zone/1"], "categories": ["road/major"], "where": {"relation": "crosses"}},
+              {"from": [0], "categories": ["detector"], "where": {"relation": "dwithin", "distance": 40}}
+            ],
+            "select": [1]}""";
+
+    /** The detectors around the central zone, but not in it. */
+    private static final String BOOLEAN =
+            """
+            {"stages": [
+              {"references": ["zone/1"],
+               "categories": ["detector"],
+               "where": {"and": [{"relation": "dwithin", "distance": 400}, {"not": {"relation": "coveredBy"}}]}}
+            ]}""";
+
+    private final Town town;
     private final String host;
     private final int port;
     private final int rate;
     private final MeterRegistry metrics;
     private final Consumer<String> print;
+    private final Consumer<String> trace;
     private final List<DemoSubscriber> subscribers = new ArrayList<>();
     private final DeliveryAccounting accounting = new DeliveryAccounting();
     private final Semaphore arrivals = new Semaphore(0);
@@ -64,19 +88,39 @@ public final class Demo {
     private final Map<String, Long> expected = new TreeMap<>();
 
     /**
-     * A demo against a running edge whose world is this city.
+     * A demo against a running edge whose world is this town.
      *
      * @param rate readings a second, at least 1
      * @param metrics where the edge counts what it drops
-     * @param print gets each line for the user, from several threads
+     * @param print gets each line of the closing table
+     * @param trace gets a line for each subscription and each delivery, from several threads
      */
-    public Demo(SeededCity city, String host, int port, int rate, MeterRegistry metrics, Consumer<String> print) {
-        this.city = city;
+    public Demo(
+            Town town,
+            String host,
+            int port,
+            int rate,
+            MeterRegistry metrics,
+            Consumer<String> print,
+            Consumer<String> trace) {
+        this.town = town;
         this.host = host;
         this.port = port;
         this.rate = rate;
         this.metrics = metrics;
         this.print = print;
+        this.trace = trace;
+    }
+
+    /**
+     * Writes the tracker file for the town: collections of the stops and of the depot, and a rule for silent buses.
+     *
+     * @return the new file, {@code tracker.yaml} in the directory
+     */
+    public static Path writeTrackerFile(Path directory) throws IOException {
+        try (InputStream in = Objects.requireNonNull(Demo.class.getResourceAsStream("tracker.yaml"))) {
+            return Files.write(directory.resolve("tracker.yaml"), in.readAllBytes());
+        }
     }
 
     /**
@@ -86,26 +130,24 @@ public final class Demo {
      *     came
      */
     public boolean run(Duration duration, CountDownLatch end) throws InterruptedException {
-        subscribers.add(neighborhood("one-stage", city.oneStageDescriptor()));
-        subscribers.add(neighborhood("two-stage", city.twoStageDescriptor()));
-        subscribers.add(neighborhood("boolean", city.booleanDescriptor()));
-        subscribers.add(new DemoSubscriber(
-                Subscribed.fenced("geofence", "traffic/#", "geofence", aroundTheCenter(), 1), null, host, port));
+        subscribers.add(neighborhood("one-stage", ONE_STAGE));
+        subscribers.add(neighborhood("two-stage", TWO_STAGES));
+        subscribers.add(neighborhood("boolean", BOOLEAN));
         subscribers.add(new DemoSubscriber(Subscribed.plain("plain", "traffic/#", 1), null, host, port));
         List<Subscribed> subscriptions =
                 subscribers.stream().map(DemoSubscriber::subscription).toList();
-        Oracle oracle = new Oracle(city.entities(), subscriptions);
+        Oracle oracle = new Oracle(town.entities(), subscriptions);
         Guarantees guarantees = Guarantees.watching(
                 oracle, accounting, NoDuplicateDelivery.strict(), new PerEntityOrder(), new NoDeliveryOutsideFilter());
         for (DemoSubscriber subscriber : subscribers) {
             subscriber.start(guarantees, line -> {
-                print.accept(line);
+                trace.accept(line);
                 arrivals.release();
             });
-            print.accept("subscribed " + subscriber.subscription().client());
+            trace.accept("subscribed " + subscriber.subscription().client());
         }
-        DemoBuses buses = new DemoBuses(city, host, port);
-        buses.start(print);
+        DemoBuses buses = new DemoBuses(town, host, port);
+        buses.start(trace);
         DemoBuses.Totals events;
         try {
             publish(duration, end, oracle, guarantees);
@@ -117,36 +159,21 @@ public final class Demo {
         return report(guarantees, events);
     }
 
-    private Circle aroundTheCenter() {
-        return new Circle(
-                location(city.entities().stream()
-                        .filter(entity -> entity.id().value().equals(city.centralZone()))
-                        .findFirst()
-                        .orElseThrow()),
-                GEOFENCE_METRES);
-    }
-
-    private static Location location(PhysicalEntity entity) {
-        Point center = entity.geometry().getCentroid();
-        return new Location(center.getX(), center.getY());
-    }
-
     private DemoSubscriber neighborhood(String name, String descriptor) {
         try {
             Subscribed subscription = Subscribed.neighborhood(
                     name, "traffic/#", name, new DescriptorParser(DescriptorLimits.DEFAULT).parse(descriptor), 1);
             return new DemoSubscriber(subscription, descriptor, host, port);
         } catch (InvalidDescriptorException e) {
-            throw new IllegalStateException("the city's own descriptor " + name, e);
+            throw new IllegalStateException("the demo's own descriptor " + name, e);
         }
     }
 
     private void publish(Duration duration, CountDownLatch end, Oracle oracle, Guarantees guarantees)
             throws InterruptedException {
-        List<PhysicalEntity> detectors = city.entities().stream()
-                .filter(e -> e.isA(Category.of("detector")))
-                .toList();
-        Random random = new Random(city.seed());
+        Random random = new Random(Town.DEFAULT_SEED);
+        List<PhysicalEntity> detectors = new ArrayList<>(town.all("detector"));
+        Collections.shuffle(detectors, random);
         Mqtt5AsyncClient client = Mqtt5Client.builder()
                 .identifier(PUBLISHER)
                 .serverHost(host)
@@ -161,8 +188,11 @@ public final class Demo {
             if (end.await(Math.max(0, wait), TimeUnit.NANOSECONDS)) {
                 break;
             }
-            PhysicalEntity entity = detectors.get(random.nextInt(detectors.size()));
-            Reading reading = new Reading(String.valueOf(n), random.nextInt(40), 20 + random.nextInt(80));
+            int turn = (int) (n % detectors.size());
+            PhysicalEntity entity = detectors.get(turn);
+            // Traffic swells and ebbs within a few minutes, at each detector at another time. Dense traffic is slow.
+            double density = 0.5 + 0.4 * Math.sin(turn + n / (40.0 * rate)) + random.nextDouble(-0.1, 0.1);
+            Reading reading = new Reading(String.valueOf(n), (int) (40 * density), (int) (60 - 45 * density));
             acks.removeIf(CompletableFuture::isDone);
             acks.add(send(client, reading, entity, oracle, guarantees));
         }
@@ -175,21 +205,19 @@ public final class Demo {
     private CompletableFuture<?> send(
             Mqtt5AsyncClient client, Reading reading, PhysicalEntity detector, Oracle oracle, Guarantees guarantees) {
         String entity = detector.id().value();
-        Published publication = new Published(reading.id(), PUBLISHER, TOPIC, entity, 1, location(detector), null);
+        Published publication = new Published(reading.id(), PUBLISHER, TOPIC, entity, 1);
         for (Expected copy : oracle.expect(publication)) {
             expected.merge(copy.client(), 1L, Long::sum);
         }
         guarantees.publishing(publication);
         published.incrementAndGet();
+        // A detector sends no location: the world model knows where it is, and it never enters a geofence.
         return client.publish(Mqtt5Publish.builder()
                         .topic(TOPIC)
                         .qos(MqttQos.AT_LEAST_ONCE)
                         .payload(reading.payload())
                         .userProperties(Mqtt5UserProperties.builder()
                                 .add(UserPropertyNames.DEFAULT.entity(), entity)
-                                .add(
-                                        UserPropertyNames.DEFAULT.location(),
-                                        location(detector).toString())
                                 .build())
                         .build())
                 .thenAccept(result -> guarantees.acknowledged(reading.id()));

@@ -1,21 +1,19 @@
 package io.hereabouts.launcher.demo;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.model.entity.Category;
-import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.launcher.demo.town.BusLine;
+import io.hereabouts.launcher.demo.town.Town;
+import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
-import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -25,44 +23,45 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Geometry;
-import org.locationtech.jts.geom.GeometryFactory;
-import org.locationtech.jts.linearref.LengthIndexedLine;
-import org.locationtech.jts.operation.linemerge.LineMerger;
 
 /**
- * Buses that drive to and fro, in time lapse, on the two primary roads that cross at their depot, and a subscriber to
- * the depot's enter and exit events. Used by one thread; the buses have their own.
+ * Buses that drive on the town's lines and report once a second, and a subscriber to the depot's enter and exit events.
+ * One bus breaks down at the start and stays silent. Used by one thread; the buses have their own.
  */
 final class DemoBuses {
 
     static final String SUBSCRIBER = "depot";
 
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
-    private static final int BUSES = 6;
-    private static final int STEPS_PER_ROUND_TRIP = 240;
-    private static final long STEP_MILLIS = 500;
-    private static final double DEPOT_METRES = 120;
+    private static final int BUSES_PER_LINE = 4;
+    private static final int REPORTS_BEFORE_BREAKDOWN = 3;
+
+    /** With this delay, the first line's bus leaves the depot at the start, the second's waits, and the third's arrives. */
+    private static final int SECONDS_BETWEEN_LINES = 90;
 
     /** @param isExact whether each bus's events were the expected ones, in order */
     record Totals(long published, long expected, long delivered, boolean isExact) {}
 
     private final List<Bus> buses = new ArrayList<>();
-    private final Circle depot;
+    private final PhysicalEntity depot;
     private final Mqtt5AsyncClient publisher;
     private final Mqtt5AsyncClient subscriber;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Semaphore arrivals = new Semaphore(0);
-    private long steps;
+    private long seconds;
+    private long published;
 
-    DemoBuses(SeededCity city, String host, int port) {
-        List<Geometry> roads = crossingRoads(city);
-        Coordinate crossing = roads.get(0).intersection(roads.get(1)).getCoordinate();
-        this.depot = new Circle(location(crossing), DEPOT_METRES);
-        for (int i = 0; i < BUSES; i++) {
-            LengthIndexedLine road = new LengthIndexedLine(roads.get(i % 2));
-            double atDepot = road.project(crossing) / road.getEndIndex() / 2;
-            buses.add(new Bus("bus/" + (i + 1), road, atDepot + (double) i / BUSES));
+    DemoBuses(Town town, String host, int port) {
+        this.depot = town.all("site/depot").get(0);
+        List<BusLine> lines = town.busLines();
+        for (int i = 0; i < lines.size(); i++) {
+            for (int place = 0; place < BUSES_PER_LINE; place++) {
+                int start = lines.get(i).trip().size() * place / BUSES_PER_LINE - i * SECONDS_BETWEEN_LINES;
+                buses.add(new Bus(buses.size() + 1, lines.get(i), start, Long.MAX_VALUE));
+            }
         }
+        buses.add(
+                new Bus(buses.size() + 1, lines.get(0), lines.get(0).trip().size() * 3 / 8, REPORTS_BEFORE_BREAKDOWN));
         this.publisher = Mqtt5Client.builder()
                 .identifier("buses")
                 .serverHost(host)
@@ -75,32 +74,11 @@ final class DemoBuses {
                 .buildAsync();
     }
 
-    /** The primary road nearest to the middle, and the nearest that crosses it, each from border to border. */
-    private static List<Geometry> crossingRoads(SeededCity city) {
-        LineMerger merger = new LineMerger();
-        city.entities().stream()
-                .filter(entity -> entity.isA(Category.of("road/major/primary")))
-                .forEach(segment -> merger.add(segment.geometry()));
-        Collection<?> merged = merger.getMergedLineStrings();
-        Geometry middle = new GeometryFactory().buildGeometry(merged).getCentroid();
-        List<Geometry> roads = merged.stream()
-                .map(Geometry.class::cast)
-                .sorted(Comparator.comparingDouble(middle::distance))
-                .toList();
-        return List.of(
-                roads.get(0),
-                roads.stream().filter(roads.get(0)::crosses).findFirst().orElseThrow());
-    }
-
-    private static Location location(Coordinate at) {
-        return new Location(Math.rint(at.x * 1e6) / 1e6, Math.rint(at.y * 1e6) / 1e6);
-    }
-
     /** Subscribes, and lets the buses drive until {@link #stop}. */
     void start(Consumer<String> print) {
         subscriber.publishes(MqttGlobalPublishFilter.ALL, publish -> received(publish, print));
         subscriber.connect().join();
-        String fence = GeofenceCodec.write(depot);
+        String fence = "ENTITY (" + depot.id().value() + ")";
         subscriber
                 .subscribe(MqttPackets.subscription(
                         "vehicles/#",
@@ -116,14 +94,19 @@ final class DemoBuses {
                 .join();
         print.accept("subscribed " + SUBSCRIBER + ": buses on vehicles/# that enter or exit " + fence);
         publisher.connect().join();
-        var unused = timer.scheduleWithFixedDelay(this::drive, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = timer.scheduleAtFixedRate(this::drive, 0, 1, TimeUnit.SECONDS);
     }
 
     private void drive() {
         for (Bus bus : buses) {
-            Location at = bus.at(steps);
+            if (seconds >= bus.reports) {
+                continue;
+            }
+            BusLine.Report report = bus.reportAt(seconds);
+            Location at = report.location();
+            Geometry point = depot.geometry().getFactory().createPoint(new Coordinate(at.lon(), at.lat()));
             boolean wasInside = bus.expected.size() % 2 == 1;
-            if (depot.covers(at) != wasInside) {
+            if (depot.geometry().covers(point) != wasInside) {
                 bus.expected.add((wasInside ? "exit " : "enter ") + SUBSCRIBER);
             }
             // a position that fails shows in the totals if it matters
@@ -131,15 +114,27 @@ final class DemoBuses {
                     .publish(MqttPackets.message(
                             "vehicles/" + bus.id,
                             MqttQos.AT_LEAST_ONCE,
-                            "{\"lon\":" + at.lon() + ",\"lat\":" + at.lat() + "}",
+                            payload(bus.line, report),
                             NAMES.entity(),
                             bus.id,
                             NAMES.location(),
                             at.toString()))
                     .exceptionally(e -> null)
                     .join();
+            published++;
         }
-        steps++;
+        seconds++;
+    }
+
+    private static String payload(BusLine line, BusLine.Report report) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("line", line.name())
+                .put("speed", report.speed())
+                .put("next_stop", report.nextStop())
+                .put("doors", report.doorsOpen() ? "open" : "closed")
+                .put("passengers", report.passengers())
+                .toString();
     }
 
     private void received(Mqtt5Publish publish, Consumer<String> print) {
@@ -162,7 +157,7 @@ final class DemoBuses {
         publisher.disconnect().exceptionally(e -> null).join();
         subscriber.disconnect().exceptionally(e -> null).join();
         return new Totals(
-                steps * BUSES,
+                published,
                 expected,
                 buses.stream().mapToInt(bus -> bus.delivered.size()).sum(),
                 arrived && buses.stream().allMatch(bus -> bus.delivered.equals(bus.expected)));
@@ -172,19 +167,23 @@ final class DemoBuses {
         final String id;
         final List<String> expected = new CopyOnWriteArrayList<>();
         final List<String> delivered = new CopyOnWriteArrayList<>();
-        private final LengthIndexedLine road;
-        private final double start;
+        final BusLine line;
+        final long reports;
+        private final int start;
 
-        /** @param start as a fraction of the round trip */
-        Bus(String id, LengthIndexedLine road, double start) {
-            this.id = id;
-            this.road = road;
+        /**
+         * @param start the second of the line's round trip at which the bus begins
+         * @param reports how many reports the bus sends before it becomes silent
+         */
+        Bus(int number, BusLine line, int start, long reports) {
+            this.id = "bus/" + number;
+            this.line = line;
             this.start = start;
+            this.reports = reports;
         }
 
-        Location at(long step) {
-            double trip = (start + (double) step / STEPS_PER_ROUND_TRIP) % 1;
-            return location(road.extractPoint(2 * Math.min(trip, 1 - trip) * road.getEndIndex()));
+        BusLine.Report reportAt(long second) {
+            return line.trip().get(Math.floorMod(start + second, line.trip().size()));
         }
     }
 }

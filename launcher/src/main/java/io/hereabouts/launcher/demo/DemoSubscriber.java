@@ -10,7 +10,6 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.guarantee.Delivered;
 import io.hereabouts.testkit.guarantee.Guarantees;
@@ -59,11 +58,6 @@ final class DemoSubscriber {
                     .add(UserPropertyNames.DEFAULT.neighborhood(), DescriptorParser.onOneLine(descriptorText))
                     .add(UserPropertyNames.DEFAULT.neighborhoodId(), subscription.neighborhoodId());
         }
-        if (subscription.geofence() != null) {
-            properties = properties
-                    .add(UserPropertyNames.DEFAULT.geofence(), GeofenceCodec.write(subscription.geofence()))
-                    .add(UserPropertyNames.DEFAULT.geofenceId(), subscription.neighborhoodId());
-        }
         client.subscribe(Mqtt5Subscribe.builder()
                         .topicFilter(subscription.topicFilter())
                         .qos(Objects.requireNonNull(MqttQos.fromCode(subscription.qos())))
@@ -81,8 +75,7 @@ final class DemoSubscriber {
         String entity = "";
         for (Mqtt5UserProperty property : publish.getUserProperties().asList()) {
             String name = property.getName().toString();
-            if (name.equals(UserPropertyNames.DEFAULT.neighborhoodId())
-                    || name.equals(UserPropertyNames.DEFAULT.geofenceId())) {
+            if (name.equals(UserPropertyNames.DEFAULT.neighborhoodId())) {
                 ids.add(property.getValue().toString());
             } else if (name.equals(UserPropertyNames.DEFAULT.entity())) {
                 entity = property.getValue().toString();

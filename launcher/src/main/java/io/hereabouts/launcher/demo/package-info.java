@@ -1,4 +1,4 @@
-/** A made-up city with subscribers and detectors that report: what {@code hereabouts demo} shows. */
+/** The buses, detectors and subscribers that {@code hereabouts demo} runs in a generated town. */
 @NullMarked
 package io.hereabouts.launcher.demo;
 

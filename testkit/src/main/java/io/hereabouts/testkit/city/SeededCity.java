@@ -4,7 +4,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import java.util.List;
 
 /**
- * A made-up city: a crooked grid of zones, roads of several classes that run through them, car parks, and detectors
+ * A city for tests and benchmarks: a crooked grid of zones, roads of several classes that run through them, car parks, and detectors
  * beside the roads. Seed and size decide every coordinate and every id, on every machine. It lies in the North
  * Atlantic, north-east of 30° W 52.45° N, so that no neighborhood mixes it with real data. Immutable.
  *
@@ -20,10 +20,10 @@ import java.util.List;
  */
 public record SeededCity(long seed, int size, List<PhysicalEntity> entities) {
 
-    /** Seed of the demo. */
+    /** The seed that most tests use. */
     public static final long DEFAULT_SEED = 17;
 
-    /** Size of the demo: 36 zones and several hundred other entities. */
+    /** The size that most tests use: 36 zones and several hundred other entities. */
     public static final int DEFAULT_SIZE = 6;
 
     private static final int MIN_SIZE = 3;
