@@ -30,22 +30,29 @@ final class ApiDefinition implements Handler {
 
     private static final Operation UNDOCUMENTED = new Operation(QueryParameters.NONE, false);
 
+    private final JsonNode document;
     private final Map<String, Operation> operations = new HashMap<>();
 
     /** @param resource the OpenAPI document on the class path, relative to this class */
     ApiDefinition(String resource) {
-        JsonNode document = read(resource);
+        this.document = read(resource);
+        String root = document.at("/servers/0/url").asText();
         for (Map.Entry<String, JsonNode> path : document.required("paths").properties()) {
             for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
                 if (method.getValue().has("responses")) {
                     operations.put(
-                            key(method.getKey(), path.getKey()),
+                            key(method.getKey(), root + path.getKey()),
                             new Operation(
                                     parameters(document, path.getValue(), method.getValue()),
                                     method.getValue().has("requestBody")));
                 }
             }
         }
+    }
+
+    /** The OpenAPI document, which must not be changed. */
+    JsonNode document() {
+        return document;
     }
 
     /** Returns the first value of each query parameter of a request that has passed the check. */
@@ -70,7 +77,8 @@ final class ApiDefinition implements Handler {
 
     /** Javalin writes a placeholder for several segments as {@code <id>}, and OpenAPI writes it with braces. */
     private static String key(String method, String path) {
-        return method.toUpperCase(Locale.ROOT) + " " + path.replaceAll("[{<]\\w+[>}]", "*");
+        return method.toUpperCase(Locale.ROOT) + " "
+                + path.replaceAll("[{<]\\w+[>}]", "*").replaceFirst("/$", "");
     }
 
     private static QueryParameters parameters(JsonNode document, JsonNode path, JsonNode operation) {

@@ -3,6 +3,7 @@ package io.hereabouts.console;
 import io.hereabouts.bridge.security.AccessControl;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.console.ogc.StateCollection;
 import io.hereabouts.console.state.LatestState;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.runtime.ops.BoundedConnector;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import org.eclipse.jetty.http.UriCompliance;
 
-/** The HTTP server of the web console and of the API under {@code /api}. Thread-safe. */
+/** The HTTP server of the web console and of the APIs under {@code /api} and {@code /ogc}. Thread-safe. */
 public final class Console implements AutoCloseable, HealthCheck {
 
     private static final int MAX_HEADER_BYTES = 64 << 10;
@@ -47,9 +48,9 @@ public final class Console implements AutoCloseable, HealthCheck {
             this.server = Javalin.create(javalin -> {
                 configure(javalin, metrics);
                 javalin.routes.before(new SameOrigin(config));
-                javalin.routes.beforeMatched("/api/*", new ApiDefinition("openapi.json"));
                 logins.addTo(javalin.routes);
                 Routes routes = new Routes(javalin.routes, logins);
+                routes.enforce("/api", new ApiDefinition("openapi.json"));
                 IndexedWorld indexed =
                         new IndexedWorld(world, Runtime.getRuntime().maxMemory() / 3);
                 new EntitiesApi(world, indexed, changes).addTo(routes);
@@ -58,6 +59,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                 new ResolveApi(world, indexed, config.descriptors()).addTo(routes);
                 new LiveApi(config, live, logins, indexed).addTo(routes);
                 new StateApi(state, world, config.descriptors()).addTo(routes);
+                new OgcApi(config.url(), indexed, new StateCollection(state)).addTo(routes);
 
                 started.add(new OperationsApi(config)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);

@@ -53,6 +53,11 @@ final class Routes {
         });
     }
 
+    /** Checks the parameters and the body of each request to an endpoint whose path begins with this one. */
+    void enforce(String path, ApiDefinition definition) {
+        routes.beforeMatched(path + "*", definition);
+    }
+
     /** @param path with <code>{name}</code> for one segment, and {@code <name>} for several */
     void add(HandlerType method, String path, Permission permission, Endpoint endpoint) {
         addSelfAuthorizing(method, path, request -> {
@@ -77,8 +82,10 @@ final class Routes {
 
     private static void refuse(Context http, int status, @Nullable String error, @Nullable String path) {
         if (status == 401) {
-            // a challenge for Basic would make browsers open a dialog of their own
-            http.header("WWW-Authenticate", "Bearer realm=\"hereabouts\"");
+            // A challenge for Basic makes a GIS tool ask for a password. On the page, it would open the browser's
+            // dialog.
+            String basic = http.path().startsWith(OgcApi.ROOT) ? "Basic realm=\"hereabouts\", charset=\"UTF-8\", " : "";
+            http.header("WWW-Authenticate", basic + "Bearer realm=\"hereabouts\"");
         }
         ObjectNode body = Request.JSON.createObjectNode().put("error", error);
         http.status(status).json(path == null ? body : body.put("path", path));

@@ -1,5 +1,7 @@
 package io.hereabouts.console;
 
+import io.hereabouts.console.ogc.CategoryCollection;
+import io.hereabouts.console.ogc.FeatureCollection;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -11,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
@@ -23,6 +26,7 @@ final class WorldIndex {
     private final Map<EntityId, PhysicalEntity> byId = new LinkedHashMap<>();
     private final STRtree byPlace = new STRtree();
     private final WorldStatistics statistics;
+    private @Nullable SortedMap<String, FeatureCollection> collections;
 
     private @Nullable EntitySearch search;
 
@@ -44,6 +48,14 @@ final class WorldIndex {
 
     WorldStatistics statistics() {
         return statistics;
+    }
+
+    /** The collections of OGC API - Features by id. They are made at the first call. */
+    synchronized SortedMap<String, FeatureCollection> collections() {
+        if (collections == null) {
+            collections = CategoryCollection.allOf(byId.values());
+        }
+        return collections;
     }
 
     Optional<PhysicalEntity> entity(EntityId id) {

@@ -46,10 +46,13 @@ final class ApiClient {
                 Stream.concat(Stream.of(headers), Stream.of(name, value)).toArray(String[]::new));
     }
 
-    /** @param body JSON with single quotes */
+    /**
+     * @param path relative to {@code /api/}
+     * @param body JSON with single quotes
+     */
     HttpResponse<InputStream> send(String method, String path, String body) throws Exception {
         return HTTP.send(
-                HttpRequest.newBuilder(console.resolve("/api/" + path))
+                HttpRequest.newBuilder(console.resolve("/api/" + path).normalize())
                         .headers(headers)
                         .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
                         .build(),

@@ -253,6 +253,14 @@ class HttpApiIT {
     }
 
     @Test
+    void shouldLinkToThePublicUrlInTheOgcApi() throws Exception {
+        assertThat(new ObjectMapper()
+                        .readTree(reader.send("GET", "../ogc/collections", "").body())
+                        .findValuesAsText("href"))
+                .contains("https://map.example/ogc/collections/gate/items");
+    }
+
+    @Test
     void shouldShowPlacesOfEntitiesOnlyToReadersOfTheWorld() throws Exception {
         try (var seeing = reader.live("{'topicFilter':'open/a'}");
                 var blind = writer.live("{'topicFilter':'open/a'}")) {

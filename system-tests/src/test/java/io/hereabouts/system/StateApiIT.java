@@ -14,7 +14,9 @@ import io.hereabouts.console.Console;
 import io.hereabouts.console.ConsoleConfig;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.resolver.exporting.GeoJsonExport;
 import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.ResolutionLimits;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
@@ -32,6 +34,7 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.system.device.TokenIssuer;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -43,11 +46,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -59,7 +66,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** {@code /api/state} and {@code hereabouts state} on a console alone. The test writes the Kafka topic state itself. */
+/**
+ * {@code /api/state}, {@code hereabouts state} and {@code /ogc} on a console alone. The test writes the Kafka topic
+ * {@code state} itself.
+ */
 @SuppressWarnings("NullAway.Init")
 class StateApiIT {
 
@@ -73,12 +83,15 @@ class StateApiIT {
     private static KafkaConnection kafka;
     private static TopicCatalogue topics;
     private static KafkaProducer<byte[], byte[]> tracker;
+    private static InMemoryWorld world;
+    private static TokenIssuer issuer;
     private static URI console;
     private static ApiClient admin;
 
     @BeforeAll
     static void start() throws Exception {
         TestKafka shared = STARTED.add(TestKafka.shared());
+        issuer = STARTED.add(TokenIssuer.start());
         Path security = Files.writeString(
                 directory.resolve("security.yaml"),
                 """
@@ -91,7 +104,8 @@ class StateApiIT {
                   state: {permissions: [read-state]}
                   world: {permissions: [read-world], subscribe: [{topics: '#'}]}
                 """
-                        .formatted(PasswordHash.of("secret")));
+                                .formatted(PasswordHash.of("secret"))
+                        + issuer.jwtSection());
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
@@ -116,15 +130,25 @@ class StateApiIT {
         tracker.initTransactions();
         write("van/1 +%", van(13.4));
         write("van/2", van(13.5));
+        write(
+                "weather/1",
+                Framing.encode(new EntityState(
+                        TIME + 60_000,
+                        null,
+                        List.of(new StatePayload("air", TIME, UTF_8.encode("{\"wind\": {\"speed\": 3.5}}"))),
+                        List.of(),
+                        List.of())));
         write("bad", new byte[] {1, 2, 3});
         // Kafka completes a commit in the background, but before it takes the next transaction.
         write("unknown", null);
 
-        InMemoryWorld world = STARTED.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+        world = STARTED.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
         world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
                 EntityId.of("depot/1"),
                 GeometryCodec.readWkt("POLYGON ((13.3 52.4, 13.45 52.4, 13.45 52.6, 13.3 52.6, 13.3 52.4))"),
                 new TreeSet<>(List.of(Category.of("depot")))))));
+        world.apply(ChangeSet.upsert(
+                IntStream.range(10, 45).mapToObj(StateApiIT::road).toList()));
         console = STARTED.add(
                         Console.launch(ConsoleConfig.of(settings, kafka, Map.of()), world, changes -> {}, METRICS))
                 .url();
@@ -223,18 +247,135 @@ class StateApiIT {
     void shouldDemandThePermissions() throws Exception {
         ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
         ApiClient state = as("state");
-        ApiClient world = as("world");
+        ApiClient reader = as("world");
         for (String path : List.of("state", "state/van%2F2")) {
             anonymous.expect(401, "GET", path, "");
-            world.expect(403, "GET", path, "");
+            reader.expect(403, "GET", path, "");
             state.expect(200, "GET", path, "");
         }
-        world.expect(403, "POST", "state", "[");
+        reader.expect(403, "POST", "state", "[");
         state.expect(403, "POST", "state", "[");
         state.expect(403, "GET", "state?within=ENTITY(unknown)", "");
         state.expect(403, "GET", "state?filter=has(properties.tier)", "");
         state.expect(403, "DELETE", "state/van%2F2", "");
         state.expect(403, "POST", "state/forget", "[");
+    }
+
+    @Test
+    void shouldGiveGdalWhatAnExportHas() throws Exception {
+        Path export = directory.resolve("roads.geojson");
+        try (var out = new GeoJsonExport(Files.newBufferedWriter(export), GeoJsonExport.Form.COLLECTION)) {
+            List<PhysicalEntity> entities = new ArrayList<>();
+            world.scan(entities::add);
+            for (PhysicalEntity entity : entities) {
+                if (entity.isA(Category.of("main road"))) {
+                    out.write(entity);
+                }
+            }
+        }
+        Gdal gdal = gdalAs("world");
+        String columns = "id,categories,name,late:tag";
+
+        assertThat(gdal.csv("-select", columns, "-oo", "PAGE_SIZE=10", ogc(), "main road"))
+                .hasSize(1 + 35)
+                .isEqualTo(gdal.csv("-select", columns, export.toString()));
+        // The box meets the bounding boxes of 21 roads, but only 16 of the roads.
+        assertThat(gdal.csv(
+                        "-select", columns, "-spat", "20", "5", "30", "10", "-oo", "PAGE_SIZE=10", ogc(), "main road"))
+                .hasSize(1 + 16)
+                .isEqualTo(gdal.csv("-select", columns, "-spat", "20", "5", "30", "10", export.toString()));
+        assertThat(gdal.ogrinfo("-oo", "PAGE_SIZE=10", ogc(), "main road"))
+                .contains("Feature Count: 35", "Extent: (10.000000, 0.000000) - (64.000000, 20.000000)")
+                .contains("late:tag (String) = only here");
+        assertThat(gdal.ogrinfo("-q", "-where", "id = 'road/12'", ogc(), "main road"))
+                .containsOnlyOnce("OGRFeature")
+                .contains("name (String) = Road 12");
+    }
+
+    @Test
+    void shouldGiveGdalTheFieldsOfPayloadsAsColumns() throws Exception {
+        Gdal gdal = new Gdal(Map.of(
+                "GDAL_HTTP_HEADER_FILE",
+                Files.writeString(
+                                directory.resolve("headers"),
+                                "Authorization: Bearer " + issuer.token("gis", "state") + "\n")
+                        .toString()));
+
+        assertThat(gdal.ogrinfo("-oo", "PAGE_SIZE=1", ogc(), "state"))
+                .contains("id (String) = van/1 +%", "POINT (13.4 52.5)", "speed (Real) = 57", "text (String) = 1 2")
+                .contains("lastHeard (DateTime) = 2026/05/04 10:15:00+00", "geofences (String) = depot/1")
+                .contains("wind.speed (Real) = 3.5");
+        assertThat(gdal.ogrinfo("-q", "-where", "lastHeard > '2026-05-04T10:15:30'", ogc(), "state"))
+                .containsOnlyOnce("OGRFeature")
+                .contains("weather/1");
+    }
+
+    @Test
+    void shouldDemandThePermissionsFromGdal() throws Exception {
+        assertThat(new Gdal(Map.of()).ogrinfo(ogc())).contains("credentials with the permission read-world or");
+        assertThat(gdalAs("world").ogrinfo(ogc())).contains("1: depot").doesNotContain("state");
+        assertThat(gdalAs("state").ogrinfo(ogc())).contains("1: state").doesNotContain("depot");
+
+        ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
+        for (String resource : List.of("", "/schema", "/items", "/items/x")) {
+            assertThat(as("world")
+                            .send("GET", "../ogc/collections/state" + resource, "")
+                            .statusCode())
+                    .isEqualTo(403);
+            assertThat(as("state")
+                            .send("GET", "../ogc/collections/depot" + resource, "")
+                            .statusCode())
+                    .isEqualTo(403);
+        }
+        assertThat(anonymous
+                        .send("GET", "../ogc/collections/unknown", "")
+                        .headers()
+                        .firstValue("WWW-Authenticate")
+                        .orElseThrow())
+                .startsWith("Basic ");
+    }
+
+    @Test
+    void shouldServeEachLinkOfTheOgcApiWithItsMediaType() throws Exception {
+        Map<String, String> links = new HashMap<>();
+        Deque<String> unread = new ArrayDeque<>(List.of("../ogc/", "../ogc/collections/state/items/van%2F1%20+%25"));
+        while (!unread.isEmpty()) {
+            String path = unread.pop();
+            var response = admin.send("GET", path, "");
+            assertThat(response.statusCode()).as(path).isEqualTo(200);
+            if (links.containsKey(path)) {
+                assertThat(response.headers().firstValue("Content-Type")).hasValue(links.get(path));
+            }
+            for (JsonNode link : new ObjectMapper().readTree(response.body()).findParents("href")) {
+                String target = link.path("href").asText().replace(console.toString(), "../");
+                if (link.has("rel")
+                        && link.get("href").isTextual()
+                        && links.put(target, link.path("type").asText()) == null) {
+                    unread.add(target);
+                }
+            }
+            assertThat(admin.send("GET", path + "?colour=red", "").statusCode())
+                    .as(path)
+                    .isEqualTo(400);
+        }
+        assertThat(links).containsKeys("../ogc/api", "../ogc/conformance", "../ogc/collections/depot/schema");
+    }
+
+    private static String ogc() {
+        return "OAPIF:" + console.resolve("/ogc");
+    }
+
+    private static Gdal gdalAs(String user) {
+        return new Gdal(Map.of("GDAL_HTTP_USERPWD", user + ":secret"));
+    }
+
+    /** Returns a diagonal line. Only the last road has the property {@code late:tag}. */
+    private static PhysicalEntity road(int number) {
+        return new PhysicalEntity(
+                EntityId.of("road/" + number),
+                GeometryCodec.readWkt("LINESTRING (" + number + " 0, " + (number + 20) + " 20)"),
+                new TreeSet<>(List.of(Category.of("main road/major"))),
+                new EntityProperties(Map.of("name", "Road " + number, "late:tag", number == 44 ? "only here" : "")));
     }
 
     private static byte[] van(double lon) {

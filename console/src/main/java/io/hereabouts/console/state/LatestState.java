@@ -27,11 +27,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,6 +196,21 @@ public final class LatestState implements AutoCloseable {
                         + " s searching the state; narrow the query with within or bbox");
             }
         };
+    }
+
+    /** The number of entities that have state. */
+    public int size() {
+        return table.byId().size();
+    }
+
+    /** Returns the entities whose ids are not less than this one, in the order of ids, as they are when it is read. */
+    public Stream<Page.Match> from(String id) throws WorldUnavailableException, InterruptedException {
+        prepare(new ArrayList<>());
+        join.update();
+        // A stream of the view itself would first count all of its entries.
+        Iterator<StateRow> rows = table.byId().tailMap(id, true).values().iterator();
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false)
+                .map(row -> new Page.Match(row, OptionalDouble.empty()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.hereabouts.console.state;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.entity.EntityId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -8,6 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
 
 /**
  * A part of the answer to a query.
@@ -36,6 +38,21 @@ public record Page(List<Match> matches, @Nullable Cursor next) {
         /** The geodesic distance from the origin of the query, if the query has one. */
         public OptionalDouble metres() {
             return metres;
+        }
+
+        /** The last fix, or else the geometry in the world model; empty without either. */
+        public Geometry geometry() {
+            return entity.geometry();
+        }
+
+        /** When the entity was last heard, in milliseconds since 1970-01-01T00:00Z. */
+        public long lastHeard() {
+            return entity.lastHeard();
+        }
+
+        /** Decodes the payloads, and returns the Feature that {@code /api/state} sends. */
+        public ObjectNode feature() {
+            return StateFeatures.of(entity, metres);
         }
 
         StateRow entity() {

@@ -1,0 +1,131 @@
+package io.hereabouts.console.ogc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+
+/**
+ * The entities of one top-level category in one version of the world, with the properties that {@code world export}
+ * writes. Takes two references for each entity. Thread-safe.
+ */
+public final class CategoryCollection extends FeatureCollection {
+
+    /** The id of the latest state, and the names that cannot be a segment of a URL (RFC 3986, 5.2.4). */
+    private static final Set<String> RESERVED = Set.of(StateCollection.ID, ".", "..");
+
+    /** No category has a plus sign, so an id with this suffix is never the name of another category. */
+    private static final String SUFFIX = "+world";
+
+    private final String category;
+    private final List<PhysicalEntity> entities = new ArrayList<>();
+    private final List<String> ids = new ArrayList<>();
+    private final Envelope extent = new Envelope();
+    private @Nullable Fields fields;
+
+    private CategoryCollection(String category) {
+        this.category = category;
+    }
+
+    /**
+     * Returns a collection for each top-level category, by the collection's id. Takes linear time.
+     *
+     * @param entities in the order of their ids
+     */
+    public static SortedMap<String, FeatureCollection> allOf(Iterable<PhysicalEntity> entities) {
+        SortedMap<String, CategoryCollection> byId = new TreeMap<>();
+        for (PhysicalEntity entity : entities) {
+            entity.categories().stream()
+                    .map(category -> category.path().split("/", 2)[0])
+                    .distinct()
+                    .forEach(top -> byId.computeIfAbsent(idOf(top), id -> new CategoryCollection(top))
+                            .add(entity));
+        }
+        return Collections.unmodifiableSortedMap(byId);
+    }
+
+    private static String idOf(String category) {
+        return RESERVED.contains(category) ? category + SUFFIX : category;
+    }
+
+    private void add(PhysicalEntity entity) {
+        entities.add(entity);
+        ids.add(entity.id().value());
+        extent.expandToInclude(entity.geometry().getEnvelopeInternal());
+    }
+
+    @Override
+    String id() {
+        return idOf(category);
+    }
+
+    @Override
+    String description() {
+        return "The entities of the world model in the category " + category;
+    }
+
+    @Override
+    int size() {
+        return entities.size();
+    }
+
+    @Override
+    Stream<Item> from(String id) {
+        int found = Collections.binarySearch(ids, id);
+        return entities.subList(found < 0 ? -found - 1 : found, entities.size()).stream()
+                .map(entity -> new Item(
+                        entity.id().value(), entity.geometry(), OptionalLong.empty(), () -> properties(entity)));
+    }
+
+    @Override
+    Envelope extent() {
+        return extent.copy();
+    }
+
+    @Override
+    synchronized Fields fields() {
+        if (fields == null) {
+            fields = new Fields(Map.of(EntityProperties.CATEGORIES, Fields.Type.TEXT_LIST), from(""));
+        }
+        return fields;
+    }
+
+    /** All properties of the world model are texts, so a later page has no value to convert. */
+    @Override
+    Fields knownFields() {
+        return new Fields(Map.of(), Stream.empty());
+    }
+
+    private static Map<String, JsonNode> properties(PhysicalEntity entity) {
+        Map<String, JsonNode> properties = new LinkedHashMap<>();
+        ArrayNode categories = JsonNodeFactory.instance.arrayNode();
+        entity.categories().forEach(category -> categories.add(category.path()));
+        properties.put(EntityProperties.CATEGORIES, categories);
+        Map<String, String> values = entity.properties().sorted();
+        values.forEach((name, value) -> {
+            String column = name;
+            // GIS tools show the entity id in the column "id", and a property of that name would replace it.
+            if (name.equalsIgnoreCase("id")) {
+                do {
+                    column = "properties." + column;
+                } while (values.containsKey(column));
+            }
+            properties.put(column, TextNode.valueOf(value));
+        });
+        return properties;
+    }
+}

@@ -1,0 +1,102 @@
+package io.hereabouts.console.ogc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The names and types of the properties in a collection, which a GIS tool shows as the columns of a table. Immutable.
+ *
+ * <p>QGIS takes the columns from the first ten features, and drops every other property. So does GDAL unless it finds
+ * a JSON Schema. A collection therefore offers a {@link #schema}, and the first feature of its first page has all
+ * properties, if only with the value null.
+ */
+final class Fields {
+
+    /** Devices choose the names in their payloads, so there has to be a limit. A GeoPackage has 2,000 columns. */
+    private static final int MAX_FIELDS = 1_900;
+
+    private static final int MAX_NAME_LENGTH = 256;
+
+    enum Type {
+        TEXT,
+        NUMBER,
+        BOOLEAN,
+        TIME,
+        TEXT_LIST;
+
+        static Type of(JsonNode value) {
+            return switch (value.getNodeType()) {
+                case NUMBER -> NUMBER;
+                case BOOLEAN -> BOOLEAN;
+                case ARRAY -> TEXT_LIST;
+                default -> TEXT;
+            };
+        }
+    }
+
+    private final Map<String, Type> types;
+
+    /**
+     * Collects the fields of features. A property whose values have different types is a text.
+     *
+     * @param fixed the fields that come first, and that the collection has whatever its features are
+     */
+    Fields(Map<String, Type> fixed, Stream<FeatureCollection.Item> items) {
+        SortedMap<String, Type> found = new TreeMap<>();
+        items.forEach(item -> item.properties().get().forEach((name, value) -> {
+            boolean fits = found.size() < MAX_FIELDS && name.length() <= MAX_NAME_LENGTH;
+            if (!fixed.containsKey(name) && (fits || found.containsKey(name))) {
+                found.merge(name, Type.of(value), (first, second) -> first == second ? first : Type.TEXT);
+            }
+        }));
+        this.types = new LinkedHashMap<>(fixed);
+        types.putAll(found);
+    }
+
+    /**
+     * Returns the properties of a feature, with the types of their fields.
+     *
+     * @param complete whether to write the fields that the feature does not have, as null
+     */
+    ObjectNode write(Map<String, JsonNode> values, boolean complete) {
+        ObjectNode properties = JsonNodeFactory.instance.objectNode();
+        if (complete) {
+            types.keySet().forEach(properties::putNull);
+        }
+        values.forEach((name, value) ->
+                properties.set(name, types.get(name) == Type.TEXT ? properties.textNode(value.asText()) : value));
+        return properties;
+    }
+
+    /** Returns the JSON Schema of a GeoJSON Feature with these fields, in the dialect of OpenAPI 3.0. */
+    ObjectNode schema() {
+        ObjectNode feature = JsonNodeFactory.instance.objectNode().put("type", "object");
+        ObjectNode properties = feature.putObject("properties")
+                .putObject("properties")
+                .put("type", "object")
+                .putObject("properties");
+        types.forEach((name, type) -> {
+            // GDAL would read a slash as a path. It finds such a field in the first feature.
+            if (!name.contains("/")) {
+                describe(type, properties.putObject(name).put("nullable", true));
+            }
+        });
+        return feature;
+    }
+
+    private static void describe(Type type, ObjectNode schema) {
+        switch (type) {
+            case TEXT -> schema.put("type", "string");
+            case NUMBER -> schema.put("type", "number");
+            case BOOLEAN -> schema.put("type", "boolean");
+            case TIME -> schema.put("type", "string").put("format", "date-time");
+            case TEXT_LIST -> schema.put("type", "array").putObject("items").put("type", "string");
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.hereabouts.console.ogc;
+
+import io.hereabouts.console.ogc.FeatureCollection.Item;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Decimals;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.GeometryFactory;
+import org.locationtech.jts.geom.prep.PreparedGeometry;
+import org.locationtech.jts.geom.prep.PreparedGeometryFactory;
+
+/** The parameters of a request for the items of a collection (OGC 17-069r4, 7.15). For one thread. */
+final class ItemsQuery {
+
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int MAX_LIMIT = 10_000;
+
+    /** Both ends are included, in milliseconds since 1970-01-01T00:00Z. */
+    private record Interval(long start, long end) {}
+
+    private static final Interval ALWAYS = new Interval(Long.MIN_VALUE, Long.MAX_VALUE);
+
+    private final int limit;
+    private final String after;
+    private final Interval interval;
+
+    /** Empty without {@code bbox}. A box that crosses the antimeridian has two parts. */
+    private final List<PreparedGeometry> boxes;
+
+    /** @throws HttpStatusException 400, naming the parameter that is wrong */
+    ItemsQuery(Map<String, String> parameters) {
+        this.limit = read(parameters, "limit", ItemsQuery::limit).orElse(DEFAULT_LIMIT);
+        this.after = parameters.getOrDefault("after", "");
+        this.interval = read(parameters, "datetime", ItemsQuery::interval).orElse(ALWAYS);
+        this.boxes = read(parameters, "bbox", ItemsQuery::boxes).orElse(List.of());
+    }
+
+    int limit() {
+        return limit;
+    }
+
+    /** The id of the last feature on the previous page; empty for the first page. */
+    String after() {
+        return after;
+    }
+
+    boolean selectsAll() {
+        return boxes.isEmpty() && interval.equals(ALWAYS);
+    }
+
+    /** As the standard demands, a feature without a place matches every box, and one without a time every interval. */
+    boolean selects(Item item) {
+        long time = item.time().orElse(interval.start());
+        if (time < interval.start() || time > interval.end()) {
+            return false;
+        }
+        if (boxes.isEmpty() || item.geometry().isEmpty()) {
+            return true;
+        }
+        for (PreparedGeometry box : boxes) {
+            if (box.intersects(item.geometry())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static <T> Optional<T> read(Map<String, String> parameters, String name, Function<String, T> parser) {
+        try {
+            return Optional.ofNullable(parameters.get(name)).map(parser);
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, name + ": is '" + parameters.get(name) + "', " + e.getMessage());
+        }
+    }
+
+    /** The standard demands that a limit above the maximum is reduced, and not refused. */
+    private static int limit(String text) {
+        if (!text.matches("0{0,20}[1-9]\\d{0,20}")) {
+            throw new IllegalArgumentException("expected a whole number from 1 to " + MAX_LIMIT);
+        }
+        return new BigInteger(text).min(BigInteger.valueOf(MAX_LIMIT)).intValue();
+    }
+
+    private static Interval interval(String text) {
+        String[] ends = text.split("/", -1);
+        if (ends.length != 2) {
+            return new Interval(instant(text), instant(text));
+        }
+        Interval interval = new Interval(
+                isOpen(ends[0]) ? ALWAYS.start() : instant(ends[0]), isOpen(ends[1]) ? ALWAYS.end() : instant(ends[1]));
+        if (interval.equals(ALWAYS) || interval.start() > interval.end()) {
+            throw new IllegalArgumentException("expected a start, an end, or a start that is not after the end");
+        }
+        return interval;
+    }
+
+    private static boolean isOpen(String end) {
+        return end.isEmpty() || end.equals("..");
+    }
+
+    private static long instant(String text) {
+        return Timestamps.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException("expected a time such as 2026-05-04T10:15:00Z, or"
+                        + " start/end with .. for an open end; a plus sign has to be percent-encoded"));
+    }
+
+    /** Geometries have no height, so the heights of a box with six numbers exclude nothing. */
+    private static List<PreparedGeometry> boxes(String text) {
+        List<String> parts = Stream.of(text.split(",", -1)).map(String::strip).toList();
+        if ((parts.size() != 4 && parts.size() != 6) || !parts.stream().allMatch(Decimals::isDecimal)) {
+            throw new IllegalArgumentException(
+                    "expected west,south,east,north in degrees, or west,south,bottom,east,north,top");
+        }
+        double[] numbers = parts.stream().mapToDouble(Decimals::parse).toArray();
+        double west = numbers[0];
+        double south = numbers[1];
+        double east = numbers[numbers.length / 2];
+        double north = numbers[numbers.length / 2 + 1];
+        if (!Location.isValid(west, south) || !Location.isValid(east, north)) {
+            throw new IllegalArgumentException("expected longitudes from -180 to 180, and latitudes from -90 to 90");
+        }
+        if (south > north || (numbers.length == 6 && numbers[2] > numbers[5])) {
+            throw new IllegalArgumentException("expected the lower corner before the upper corner");
+        }
+        Stream<Envelope> boxes = west <= east
+                ? Stream.of(new Envelope(west, east, south, north))
+                : Stream.of(new Envelope(west, 180, south, north), new Envelope(-180, east, south, north));
+        return boxes.map(new GeometryFactory()::toGeometry)
+                .map(PreparedGeometryFactory::prepare)
+                .toList();
+    }
+}

@@ -1,0 +1,83 @@
+package io.hereabouts.console.ogc;
+
+import io.hereabouts.console.state.LatestState;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+
+/**
+ * The latest state of all entities. Its features are made from those of {@code /api/state}, so they disclose nothing
+ * more. The time of a feature is when the entity was last heard. Thread-safe.
+ */
+public final class StateCollection extends FeatureCollection {
+
+    /** The id of this collection. */
+    public static final String ID = "state";
+
+    /** Finding the fields decodes every payload. That is done for at most a fifth of the time. */
+    private static final int PAUSE_PER_SCAN = 4;
+
+    private final LatestState state;
+
+    private volatile @Nullable Fields fields;
+    private long nextScan;
+
+    public StateCollection(LatestState state) {
+        this.state = state;
+    }
+
+    @Override
+    String id() {
+        return ID;
+    }
+
+    @Override
+    String description() {
+        return "The latest state of each entity: its place, when it was last heard, and the fields of its payloads";
+    }
+
+    @Override
+    int size() {
+        return state.size();
+    }
+
+    @Override
+    Stream<Item> from(String id) throws WorldUnavailableException, InterruptedException {
+        return state.from(id)
+                .map(entity -> new Item(
+                        entity.id(),
+                        entity.geometry(),
+                        OptionalLong.of(entity.lastHeard()),
+                        () -> FlatState.of(entity.feature())));
+    }
+
+    @Override
+    Envelope extent() throws WorldUnavailableException, InterruptedException {
+        Envelope extent = new Envelope();
+        state.from("")
+                .forEach(entity -> extent.expandToInclude(entity.geometry().getEnvelopeInternal()));
+        return extent;
+    }
+
+    @Override
+    synchronized Fields fields() throws WorldUnavailableException, InterruptedException {
+        Fields known = fields;
+        if (known == null || System.nanoTime() - nextScan >= 0) {
+            Stream<Item> all = from("");
+            long begin = System.nanoTime();
+            known = new Fields(FlatState.FIXED, all);
+            long end = System.nanoTime();
+            nextScan = end + PAUSE_PER_SCAN * (end - begin);
+            fields = known;
+        }
+        return known;
+    }
+
+    @Override
+    Fields knownFields() throws WorldUnavailableException, InterruptedException {
+        Fields known = fields;
+        return known == null ? fields() : known;
+    }
+}

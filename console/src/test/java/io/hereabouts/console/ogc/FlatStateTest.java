@@ -1,0 +1,85 @@
+package io.hereabouts.console.ogc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.hereabouts.model.entity.PhysicalEntity;
+import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class FlatStateTest {
+
+    private final ObjectNode feature = JsonNodeFactory.instance.objectNode().put("id", "room/a");
+    private final ArrayNode payloads = feature.putObject("properties").putArray("payloads");
+
+    @Test
+    void shouldFlattenObjectsAndLoseNoDigits() {
+        add("t", 0, "{'engine':{'rpm':900},'on':true,'tags':[1,'x'],'none':null,'serial':9007199254740993}");
+
+        assertThat(row())
+                .isEqualTo("{engine.rpm=900.0, on=true, serial='9007199254740993', tags='[1,\\'x\\']', topics='t'}");
+    }
+
+    @Test
+    void shouldNameAPlainValueAfterTheTopicLevelThatIsNoId() {
+        add("home/co2/a", 0, "412");
+        add("home/a/door/17", 0, "'open'");
+        add("room/a", 0, "1");
+
+        assertThat(row()).startsWith("{co2=412.0, door='open', topics=").endsWith(", value=1.0}");
+    }
+
+    @Test
+    void shouldPreferTheNewestOfSeveralTopicsAndKeepTheOthers() {
+        add("a/temperature", 2, "{'value':21}");
+        add("a/humidity", 1, "{'value':60}");
+
+        assertThat(row())
+                .startsWith("{humidity.value=60.0, temperature.value=21.0, ")
+                .endsWith(", value=21.0}");
+    }
+
+    @Test
+    void shouldKeepPayloadsFromReplacingTheValuesOfTheTracker() {
+        add("t", 0, "{'id':1,'lastheard':2,'accuracy':3,'payload':{'accuracy':4}}");
+
+        assertThat(row())
+                .isEqualTo("{payload.accuracy=4.0, payload.id=1.0, payload.lastheard=2.0,"
+                        + " payload.payload.accuracy=3.0, topics='t'}");
+    }
+
+    @Test
+    void shouldWriteAFieldOfSeveralTypesAsText() {
+        add("t", 0, "{'speed':57}");
+        Map<String, JsonNode> number = FlatState.of(feature);
+        payloads.removeAll();
+        add("t", 0, "{'speed':'unknown'}");
+
+        Fields fields = new Fields(
+                Map.of(),
+                Stream.of(number, FlatState.of(feature))
+                        .map(row -> new FeatureCollection.Item(
+                                "a", PhysicalEntity.NO_GEOMETRY, OptionalLong.empty(), () -> row)));
+
+        assertThat(fields.write(number, false).path("speed").textValue()).isEqualTo("57.0");
+    }
+
+    private void add(String topic, int second, String json) {
+        payloads.addObject()
+                .put("topic", topic)
+                .put("time", Instant.ofEpochSecond(second).toString())
+                .putRawValue("payload", new RawValue(json.replace('\'', '"')));
+    }
+
+    private String row() {
+        return new TreeMap<>(FlatState.of(feature)).toString().replace('"', '\'');
+    }
+}
