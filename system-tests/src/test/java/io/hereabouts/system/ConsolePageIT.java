@@ -65,7 +65,7 @@ class ConsolePageIT {
                   guest: {password: '%1$s', roles: [guest]}
                 roles:
                   admin:
-                    permissions: [read-world, administer]
+                    permissions: [read-world, write-world, administer]
                     publish: [{topics: '#', about: anything}]
                     subscribe: [{topics: '#', geofences: true}]
                   guest:
@@ -117,10 +117,10 @@ class ConsolePageIT {
         browser.sees(0.02, -0.005, ROAD);
         browser.press("#form", "Add stage");
         browser.click(0, 0.005);
-        browser.press("#stage-0", "road/major");
+        addCategory("#stage-0", "road/major");
         browser.sees(0.02, -0.005, STAGE_0);
         browser.press("#form", "Add stage");
-        browser.press("#stage-1", "sensor");
+        addCategory("#stage-1", "sensor");
         browser.press("#stage-1", "dwithin");
         browser.sees("#stage-1", "1 entity");
         browser.reloadWith("dwithin");
@@ -147,7 +147,7 @@ class ConsolePageIT {
         logIn("admin", "Build");
         browser.sees(0.02, -0.005, ROAD);
         browser.press("#form", "Add stage");
-        browser.press("#stage-0", "sensor");
+        addCategory("#stage-0", "sensor");
         browser.sees("#stage-0", "2 entities");
 
         browser.type("#stage-0 input.code", "id.endsWith('far')");
@@ -205,8 +205,7 @@ class ConsolePageIT {
         browser.find("#map").sendKeys(Keys.ENTER);
         browser.sees("#inspector h2", "zone/1");
         browser.keys(Keys.ESCAPE);
-        browser.type("#search", Keys.TAB);
-        browser.keys(Keys.SPACE);
+        browser.find("#categories input").sendKeys(Keys.SPACE);
         browser.sees(0.02, -0.005, BACKGROUND);
         browser.keys(Keys.SPACE);
         browser.sees(0.02, -0.005, ROAD);
@@ -281,6 +280,11 @@ class ConsolePageIT {
         browser.open(url);
         browser.type("[name=user]", user, Keys.TAB, "secret", Keys.ENTER);
         browser.press("nav", view);
+    }
+
+    private void addCategory(String stage, String category) {
+        browser.type(stage + " [name=category]", category);
+        browser.press(stage + " .suggestions", category);
     }
 
     private void publish(String topic, String payload, String name, String value) {

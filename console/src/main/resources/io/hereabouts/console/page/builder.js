@@ -1,14 +1,15 @@
 // The view Build: a form that edits the subscription in the state, and what that selects, on the map.
 
-import { latest, post, session } from './api.js';
+import { get, latest, post, session } from './api.js';
+import { suggestCategories } from './categories.js';
 import { choose } from './choices.js';
 import { $, closer, count, fill, h, number } from './dom.js';
 import { mark, nearest } from './editor.js';
-import { draw, geoJson, map, overlay, use } from './map.js';
+import { draw, entitiesAt, fit, geoJson, map, overlay, use } from './map.js';
+import { picker, suggestEntities } from './picker.js';
 import './snippets.js';
 import { state, subscription, update, userProperties, watch } from './state.js';
 import { stageColour } from './styles.js';
-import { categories } from './world.js';
 
 const RELATIONS = 'intersects dwithin within coveredBy contains covers crosses overlaps touches equals disjoint'.split(
     ' ',
@@ -65,8 +66,25 @@ function input(label, owner, key, properties) {
     return h('label', label, h('input.code', { value, oninput, spellcheck: false, ...properties }));
 }
 
-const pick = (edit) =>
-    use({ hint: 'Click an entity on the map.', click: ({ entities }) => choose(entities, change(edit)) });
+function pick(edit) {
+    const click = ({ pixel }) => entitiesAt(pixel).then((entities) => choose(entities, change(edit)), report);
+    use({ hint: 'Click an entity on the map, or search for one.', click });
+}
+
+/** A field that searches the world. The map moves to the chosen entity unless that is in sight. */
+function entitySearch(ariaLabel, edit) {
+    const reveal = ({ geometry }) => {
+        const extent = geometry && geoJson.readGeometry(geometry).getExtent();
+        if (extent && !ol.extent.containsExtent(map.getView().calculateExtent(), extent)) fit(extent);
+    };
+    const chosen = (id) => {
+        change(edit)(id);
+        get(`entities/${encodeURIComponent(id)}`).then(reveal, report);
+    };
+    const placeholder = 'Search for an entity…';
+    return session.permissions.readWorld && picker({ ariaLabel, placeholder, suggest: suggestEntities, chosen });
+}
+
 const drawButton = (label, type, edit) => h('button', { onclick: () => draw(type, change(edit)) }, label);
 
 function addStage() {
@@ -108,6 +126,7 @@ function referenceControls(stage, index) {
             ),
             stage.references?.map((reference) => chip(nameOf(reference), () => refer(reference, false))),
         ),
+        entitySearch('Add a reference', refer),
         h(
             'div.chips',
             h('button', { onclick: () => pick(refer) }, 'Entity'),
@@ -125,14 +144,13 @@ function categoryControls(stage) {
             'div.chips',
             stage.categories?.map((name) => chip(name, () => include(name, false))),
         ),
-        h(
-            'select',
-            { ariaLabel: 'Add a category', onchange: change(({ target }) => include(target.value, true)) },
-            h('option', 'Add a category…'),
-            [...categories.keys()]
-                .sort()
-                .map((value) => h('option', { value }, `${value} (${number(categories.get(value))})`)),
-        ),
+        picker({
+            name: 'category',
+            ariaLabel: 'Add a category',
+            placeholder: 'Add a category…',
+            suggest: suggestCategories,
+            chosen: change((name) => include(name, true)),
+        }),
     ];
 }
 
@@ -201,6 +219,7 @@ function stageCard(stage, index) {
 }
 
 function geofenceControls() {
+    const useEntity = (id) => (draft.geofence = `ENTITY (${id})`);
     const locate = () =>
         use({
             hint: 'Click where the subscriber is.',
@@ -212,7 +231,7 @@ function geofenceControls() {
         h('h2', 'Geofence'),
         h(
             'div.chips',
-            h('button', { onclick: () => pick((id) => (draft.geofence = `ENTITY (${id})`)) }, 'Entity'),
+            h('button', { onclick: () => pick(useEntity) }, 'Entity'),
             drawButton(
                 'Circle',
                 'Circle',
@@ -222,6 +241,7 @@ function geofenceControls() {
             h('button', { onclick: locate }, 'My place'),
             state.location !== '' && chip(state.location, () => update({ location: '' })),
         ),
+        entitySearch('Use an entity as the geofence', useEntity),
         input('Where publications must be', draft, 'geofence', { type: 'search', placeholder: 'anywhere' }),
         problem('$.geofence'),
         h(
@@ -366,9 +386,9 @@ const evaluate = latest(
 watch(['json', 'location'], () => {
     if (state.json === JSON.stringify(draft)) return evaluate();
     draft = subscription();
-    use(null);
+    if (state.view === 'build') use(null);
     render();
 });
-map.on('world', () => ($('form').contains(document.activeElement) && stages().length ? evaluate() : render()));
+map.on('world', () => evaluate());
 $('json').addEventListener('input', () => evaluate());
 $('watch').onclick = () => update({ view: 'live', live: '1' });

@@ -1,10 +1,11 @@
 // The map, and the one tool that has its clicks at a time.
 
-import { session } from './api.js';
+import { get, latest, session } from './api.js';
 import { worldStyle } from './basemap.js';
+import { hideParameters } from './categories.js';
 import { $, fill, h, number } from './dom.js';
 import { state, update, watch } from './state.js';
-import { dimension, overlayStyle, scheme } from './styles.js';
+import { overlayStyle, scheme } from './styles.js';
 
 export const geoJson = new ol.format.GeoJSON({ featureProjection: 'EPSG:3857' });
 export const tiles = new ol.source.VectorTile({ format: new ol.format.MVT(), maxZoom: 18 });
@@ -16,6 +17,8 @@ export const map = new ol.Map({
     target: 'map',
     view,
     layers: [world],
+    // A browser opens six connections to the console, and clicks and searches must not wait behind slow tiles.
+    maxTilesLoading: 3,
     controls: [new ol.control.Zoom(), new ol.control.ScaleLine()],
     interactions: ol.interaction.defaults.defaults({ onFocusOnly: false, doubleClickZoom: false }),
 });
@@ -40,7 +43,10 @@ export const lonLat = (coordinate) => ol.proj.toLonLat(coordinate).map((degrees)
 const position = () => [+view.getZoom().toFixed(2), ...lonLat(view.getCenter())].join('_');
 const unplaced = position();
 
-map.on('moveend', () => position() !== unplaced && update({ map: position() }));
+/** False until a link, the user or a view has chosen what the map shows. */
+export const isPlaced = () => position() !== unplaced;
+
+map.on('moveend', () => isPlaced() && update({ map: position() }));
 watch(['map'], () => {
     const [zoom, lon, lat] = state.map.split('_').map(Number);
     if (state.map !== position() && Number.isFinite(zoom + lon + lat)) {
@@ -54,6 +60,9 @@ export function fit(extent) {
     view.fit(extent, { padding: [32, 32, 32, 32], maxZoom: 17 });
 }
 
+/** Shows a box of west, south, east and north in degrees. */
+export const fitDegrees = (box) => fit(ol.proj.transformExtent(box, 'EPSG:4326', 'EPSG:3857'));
+
 /** Adds a layer above the world; returns a function that sets its features. */
 export function overlay(zIndex) {
     const source = new ol.source.Vector();
@@ -64,36 +73,61 @@ export function overlay(zIndex) {
     };
 }
 
-/** The entities at a pixel: points, then lines, then areas. */
-function entitiesAt(pixel) {
-    const features = map.getFeaturesAtPixel(pixel, { hitTolerance: 4, layerFilter: (layer) => layer === world });
-    const byId = new Map(features.sort((a, b) => dimension(a) - dimension(b)).map((each) => [each.get('id'), each]));
-    return [...byId.values()].map((each) => each.getProperties());
+/**
+ * Asks for the entities `{id, name, category, dimension}` at a pixel, and orders them by what a click probably means:
+ * the nearest three, the areas around the place from small to large, and then the others. In a crowd, the areas lead.
+ */
+export async function entitiesAt(pixel, signal) {
+    if (!session.permissions.readWorld) return [];
+    const coordinate = map.getCoordinateFromPixel(pixel);
+    const [lon, lat] = lonLat(coordinate);
+    const pixels = matchMedia('(pointer: coarse)').matches ? 14 : 6;
+    const metres = pixels * ol.proj.getPointResolution('EPSG:3857', view.getResolution(), coordinate);
+    const query = Object.entries({ lon, lat, radius: Math.min(Math.ceil(metres), 10_000), limit: 100 });
+    const { entities } = await get('world/at', [...query, ...hideParameters()], signal);
+    const near = entities.filter(({ contains }) => !contains);
+    // In a crowd the user cannot have aimed at one entity, least of all on the map of a whole city.
+    const aimed = near.length > (metres > 25 ? 3 : 12) ? [] : near.slice(0, 3).filter(({ dimension }) => dimension < 2);
+    return [...aimed, ...entities.filter((each) => !aimed.includes(each))];
 }
 
 let tool = null;
 
 /** Without a tool, the map dispatches a click as the event `inspect`. */
 function click(pixel) {
-    const place = { pixel, at: lonLat(map.getCoordinateFromPixel(pixel)), entities: entitiesAt(pixel) };
+    const place = { pixel, at: lonLat(map.getCoordinateFromPixel(pixel)) };
     if (tool) tool.click?.(place);
-    else map.dispatchEvent({ type: 'inspect', ...place });
+    else dispatchInspect(place);
 }
+
+// Vehicles and the place itself can be inspected while the world model is unavailable.
+const dispatchInspect = latest(
+    0,
+    async (signal, place) => {
+        const entities = await entitiesAt(place.pixel, signal).catch(() => []);
+        if (!signal.aborted && !tool) map.dispatchEvent({ type: 'inspect', ...place, entities });
+    },
+    reportError,
+);
 
 map.on('click', ({ pixel }) => click(pixel));
 $('map').addEventListener('keydown', (event) => {
     if (event.key !== 'Enter' || event.target !== $('map')) return;
     event.preventDefault();
-    click(map.getSize().map((size) => size / 2));
+    if (tool?.enter) tool.enter();
+    else click(map.getSize().map((size) => size / 2));
 });
-addEventListener('keydown', ({ key }) => key === 'Escape' && use(null));
+addEventListener('keydown', ({ key }) => key === 'Escape' && (tool?.escape ? tool.escape() : use(null)));
 watch(['view'], () => use(null));
 
-/** Gives the clicks to a tool `{hint, click, end}`, or to none. */
+/**
+ * Gives the clicks to a tool `{hint, click, enter, escape, end}`, or to none. By default, Enter is a click at the centre
+ * and Escape ends the tool. A tool without a hint fills the bar `#tool` itself.
+ */
 export function use(next) {
     tool?.end?.();
     tool = next;
-    fill($('tool'), next && [h('span', next.hint), h('button', { onclick: () => use(null) }, 'Cancel')]);
+    fill($('tool'), next?.hint && [h('span', next.hint), h('button', { onclick: () => use(null) }, 'Cancel')]);
 }
 
 function circleOf(geometry) {

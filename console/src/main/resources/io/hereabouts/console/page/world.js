@@ -2,31 +2,52 @@
 
 import { get, latest, poll, session } from './api.js';
 import { categoryColour } from './basemap.js';
+import {
+    categories,
+    childrenOf,
+    hidden,
+    hideParameters,
+    isWithin,
+    setCategories,
+    show,
+    showOnly,
+} from './categories.js';
 import { $, count, fill, h, number } from './dom.js';
+import './drawing.js';
 import { inspect } from './inspector.js';
-import { fit, map, tiles } from './map.js';
+import { fitDegrees, isPlaced, map, tiles } from './map.js';
+import { entityHint } from './picker.js';
 import { state, update, watch } from './state.js';
 import { scheme } from './styles.js';
 
 /** Up to so many categories, the tree begins expanded. */
 const FEW = 20;
-
-/** Entities by category, with the parents of categories. The map dispatches `world` when it has changed. */
-export const categories = new Map();
+const PAGE = 12;
+const MAX_FOUND = 1000;
 
 const toggled = new Set();
 let world;
 
-const hidden = () => state.hide.split('\n').filter(Boolean);
-const isWithin = (name, parent) => name === parent || name.startsWith(`${parent}/`);
-const parentOf = (name) => name.slice(0, Math.max(0, name.lastIndexOf('/')));
-const childrenOf = (parent) => [...categories.keys()].filter((name) => parentOf(name) === parent).sort();
+/** The category and the index of the cluster that "Zoom to" showed last. */
+let zoomed = {};
 
-function show(name, visible) {
-    // a hidden parent gives way to its other children
-    const without = (each) =>
-        isWithin(each, name) ? [] : isWithin(name, each) ? childrenOf(each).flatMap(without) : [each];
-    update({ hide: [...hidden().flatMap(without), ...(visible ? [] : [name])].join('\n') });
+const notify = (error) => fill($('map-notice'), error.message);
+
+/** Shows the place with the most entities of a category. If it is in several cities, each further call shows the next. */
+async function zoomTo(category) {
+    const { clusters } = await get('world/clusters', { category });
+    if (!clusters.length)
+        throw new Error(`The entities of ${category} move, so the world model has no place for them.`);
+    zoomed = { category, index: zoomed.category === category ? (zoomed.index + 1) % clusters.length : 0 };
+    fitDegrees(clusters[zoomed.index].bbox);
+}
+
+/** Shows the densest place, unless something else has placed the map. */
+async function showFirstView() {
+    const isWanted = () => world?.bbox && !isPlaced() && state.view !== 'operations';
+    if (!isWanted()) return;
+    const { clusters } = await get('world/clusters');
+    if (clusters.length && isWanted()) fitDegrees(clusters[0].core);
 }
 
 function branch(name) {
@@ -40,7 +61,7 @@ function branch(name) {
     };
     return [
         h(
-            'label.item',
+            'label.item.category',
             h('input', {
                 type: 'checkbox',
                 ariaLabel: name,
@@ -56,6 +77,15 @@ function branch(name) {
                     { ariaLabel: `Subcategories of ${name}`, ariaExpanded: expanded, onclick: expand },
                     '›',
                 ),
+            h(
+                'span.shortcuts',
+                h(
+                    'button.link',
+                    { ariaLabel: `Zoom to ${name}`, onclick: () => zoomTo(name).catch(notify) },
+                    'Zoom to',
+                ),
+                h('button.link', { ariaLabel: `Show only ${name}`, onclick: () => showOnly(name) }, 'Only this'),
+            ),
             h('span.hint', number(categories.get(name))),
         ),
         expanded && h('div.branch', children.map(branch)),
@@ -64,9 +94,10 @@ function branch(name) {
 
 function render() {
     if (!world) return;
-    const query = new URLSearchParams([['v', world.version], ...hidden().map((name) => ['hide', name])]);
-    tiles.setUrl(`api/tiles/{z}/{x}/{y}?${query}`);
+    // A new URL makes OpenLayers load the tiles again. The version is in the fragment, which is not sent.
+    tiles.setUrl(`api/tiles/{z}/{x}/{y}?${new URLSearchParams(hideParameters())}#${world.version}`);
     $('world-size').textContent = count(world.entities, 'entity', 'entities');
+    $('show-all').hidden = !state.hide;
     fill(
         $('categories'),
         world.entities
@@ -80,10 +111,7 @@ function render() {
     );
 }
 
-function showAll() {
-    if (world?.bbox) fit(ol.proj.transformExtent(world.bbox, 'EPSG:4326', 'EPSG:3857'));
-}
-
+/** Loads the summary of the world. The map dispatches `world` when that has changed. */
 async function refresh() {
     const before = world;
     try {
@@ -93,42 +121,53 @@ async function refresh() {
         return fill($('map-notice'), `${error.message} Trying again…`);
     }
     fill($('map-notice'));
-    if (!state.map && state.view !== 'operations') showAll();
+    showFirstView().catch(notify);
     if (world.version === before?.version) return;
-    categories.clear();
-    for (const category of world.categories) {
-        for (let name = category.name; name; name = parentOf(name))
-            categories.set(name, (categories.get(name) ?? 0) + category.count);
-    }
+    setCategories(world.categories);
     // tiles may have failed meanwhile
     if (before === null) tiles.refresh();
     render();
+    search(PAGE);
     map.dispatchEvent('world');
 }
 
-$('search').oninput = latest(
+const result = (id, name, hint) =>
+    h('button.item', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
+
+const search = latest(
     150,
-    async (signal) => {
+    async (signal, limit) => {
         const q = $('search').value.trim();
         if (!q) return fill($('found'));
-        const { total, entities } = await get('entities', { q, limit: 12 }, signal);
+        const { total, entities } = await get('entities', { q, limit }, signal);
+        const more = total - entities.length;
         fill(
             $('found'),
-            entities.map(({ id, name, categories }) =>
+            entities.map((entity) => result(entity.id, entity.name, entityHint(entity))),
+            total === 0 && h('p.empty', 'Nothing has that in its id, name, categories or properties.'),
+            more > 0 &&
                 h(
-                    'button.item',
-                    { onclick: () => inspect({ id, zoom: true }) },
-                    name ?? id,
-                    h('span.hint', name ? id : categories[0]),
+                    'button.item.more',
+                    { disabled: limit === MAX_FOUND, onclick: () => search(Math.min(4 * limit, MAX_FOUND)) },
+                    `${number(more)} more…`,
                 ),
-            ),
-            total === 0 && h('p.empty', 'No entity has that in its id or name.'),
-            total > entities.length &&
-                h('p.empty', `${number(total - entities.length)} more. Go on typing to narrow it down.`),
         );
     },
     (error) => fill($('found'), h('p.error', error.message)),
 );
+
+$('search').oninput = () => search(PAGE);
+$('show-all').onclick = () => {
+    update({ hide: '' });
+    $('categories').querySelector('input')?.focus();
+};
+
+map.on('saved', ({ entity }) => {
+    if (entity?.categories.every((name) => hidden().some((each) => isWithin(name, each))))
+        show(entity.categories[0], true);
+    if (entity) inspect({ id: entity.id });
+    refresh();
+});
 
 if (session.permissions.readWorld) {
     const title = 'Show the whole world';
@@ -136,12 +175,12 @@ if (session.permissions.readWorld) {
         new ol.control.Control({
             element: h(
                 'div.ol-control.ol-zoom-extent',
-                h('button', { title, ariaLabel: title, onclick: showAll }, '⌂'),
+                h('button', { title, ariaLabel: title, onclick: () => world?.bbox && fitDegrees(world.bbox) }, '⌂'),
             ),
         }),
     );
     watch(['hide'], render);
-    watch(['view'], () => !state.map && state.view !== 'operations' && showAll());
+    watch(['view'], () => showFirstView().catch(notify));
     scheme.addEventListener('change', render);
     poll(3000, refresh);
 } else {

@@ -1,0 +1,92 @@
+// A search field with a list of suggestions, by the combobox pattern of WAI-ARIA.
+
+import { get } from './api.js';
+import { fill, h, number } from './dom.js';
+
+const MAX_ENTITIES = 20;
+
+let pickers = 0;
+
+/**
+ * Makes the field. `suggest(text)` returns `{options: [{value, label, hint}], note}` or a promise of that, and `chosen`
+ * gets the value of the option that the user takes. Further properties are those of the input element.
+ */
+export function picker({ suggest, chosen, ...properties }) {
+    const id = `picker-${pickers++}`;
+    const list = h('div.list.suggestions', { id, role: 'listbox', ariaLabel: properties.ariaLabel, tabIndex: -1 });
+    const input = h('input', { role: 'combobox', ariaAutoComplete: 'list', autocomplete: 'off', ...properties });
+    let loading = null;
+    let active = 0;
+
+    const buttons = () => [...list.querySelectorAll('button')];
+
+    function activate(index) {
+        active = Math.max(0, Math.min(index, buttons().length - 1));
+        buttons().forEach((button, each) => (button.ariaSelected = each === active));
+        input.setAttribute('aria-activedescendant', buttons()[active]?.id ?? '');
+        buttons()[active]?.scrollIntoView({ block: 'nearest' });
+    }
+
+    function close() {
+        loading = null;
+        input.ariaExpanded = false;
+        input.removeAttribute('aria-activedescendant');
+        fill(list);
+    }
+
+    function option({ value, label, hint }, index) {
+        const onclick = () => {
+            input.value = '';
+            close();
+            chosen(value);
+        };
+        const attributes = { id: `${id}-${index}`, type: 'button', role: 'option', tabIndex: -1, onclick };
+        return h('button.item', attributes, label ?? value, h('span.hint', hint));
+    }
+
+    function open() {
+        const mine = (loading = Promise.resolve(suggest(input.value.trim()))
+            .catch((error) => ({ note: error.message }))
+            .then(({ options = [], note }) => {
+                if (loading !== mine) return;
+                fill(list, options.map(option), note && h('p.hint', note));
+                input.ariaExpanded = true;
+                activate(0);
+            }));
+    }
+
+    input.setAttribute('aria-controls', id);
+    input.addEventListener('input', open);
+    input.addEventListener('click', open);
+    input.addEventListener('blur', close);
+    input.addEventListener('keydown', (event) => {
+        if (event.key === 'ArrowDown' && !loading) open();
+        else if (!loading) return;
+        else if (event.key === 'ArrowDown') activate(active + 1);
+        else if (event.key === 'ArrowUp') activate(active - 1);
+        else if (event.key === 'Enter') loading.then(() => buttons()[active]?.click());
+        else if (event.key === 'Escape') close();
+        else return;
+        event.preventDefault();
+        event.stopPropagation();
+    });
+    // The focus stays in the field, whose blur would close the list before the click arrives.
+    list.onmousedown = (event) => event.preventDefault();
+    close();
+    return h('div.picker', input, list);
+}
+
+/** What tells an entity of `api/entities` from others of the same name, and why it was found. */
+export const entityHint = ({ id, name, categories, matched }) =>
+    [categories[0], matched ?? (name && id)].filter(Boolean).join(' · ');
+
+/** Suggests entities of the world, for `picker`. */
+export async function suggestEntities(q) {
+    if (!q) return { note: 'Type a name, an id or the value of a property.' };
+    const { total, entities } = await get('entities', { q, limit: MAX_ENTITIES });
+    const more = total - entities.length;
+    return {
+        options: entities.map((entity) => ({ value: entity.id, label: entity.name, hint: entityHint(entity) })),
+        note: total === 0 ? 'No entity matches.' : more > 0 && `Go on typing to find one of ${number(more)} more.`,
+    };
+}

@@ -1,0 +1,352 @@
+// The geometry that is being drawn or reshaped, with its buttons on the map. OpenLayers' interactions do the editing.
+
+import { get, latest } from './api.js';
+import { $, count, fill, h, number } from './dom.js';
+import { entitiesAt, lonLat, map, use } from './map.js';
+import { state, watch } from './state.js';
+import { colour } from './styles.js';
+
+const { Draw, Modify, Snap, Translate } = ol.interaction;
+const { Circle, Fill, Stroke, Style } = ol.style;
+const { altKeyOnly, click } = ol.events.condition;
+
+/** OpenLayers indexes each side of what it reshapes, which takes about a second for so many vertices. */
+const MAX_VERTICES = 20_000;
+const MAX_HANDLES = 1_000;
+const CIRCLE_VERTICES = 64;
+const MIN_VERTICES = { LineString: 2, Polygon: 3 };
+const DRAW_HINTS = {
+    Point: 'Click where the point is.',
+    Circle: 'Click the centre, then the border.',
+    LineString: 'Click each point, and the last one twice.',
+    Polygon: 'Click each corner, and the last one twice.',
+};
+
+/** Reads and writes GeoJSON without projecting it. */
+const plain = new ol.format.GeoJSON();
+const feature = new ol.Feature();
+const problem = new ol.Feature();
+const source = new ol.source.Vector({ features: [feature, problem], useSpatialIndex: false });
+const layer = new ol.layer.Vector({ source, style, zIndex: 4, visible: false, updateWhileInteracting: true });
+
+/** The exact geometries of the areas that the pointer has come near. Those of the tiles are simplified. */
+const neighbours = new ol.source.Vector();
+const requested = new Set();
+
+/** Longitude and latitude by projected position, so that a vertex that was not moved keeps every digit. */
+const exact = new Map();
+
+/**
+ * Null while nothing is edited. `history` has each version of the geometry, beginning with the stored one or null.
+ * `unfinished` has the vertices of a line or polygon whose drawing was interrupted.
+ */
+let editing = null;
+
+/** While the user draws: the interaction, and the geometry that follows the pointer. */
+let draw = null;
+let sketch = null;
+
+map.addLayer(layer);
+
+const current = () => editing.history.at(-1);
+const isCircle = (geometry) => geometry?.getType() === 'Circle';
+const verticesOf = (geometry) => geometry.getFlatCoordinates().length / geometry.getStride();
+const mapPositions = (nested, convert) =>
+    Array.isArray(nested[0]) ? nested.map((each) => mapPositions(each, convert)) : convert(nested);
+
+const metresPerUnit = (centre) => ol.proj.getPointResolution('EPSG:3857', 1, centre);
+const radiusOf = (circle) => Math.round(circle.getRadius() * metresPerUnit(circle.getCenter()));
+const circleOf = (centre, metres) => new ol.geom.Circle(centre, metres / metresPerUnit(centre));
+
+function project({ type, coordinates }) {
+    const remembers = coordinates.flat(Infinity).length <= 2 * MAX_VERTICES;
+    const projected = mapPositions(coordinates, ([lon, lat]) => {
+        if (!(Math.abs(lon) <= 360 && Math.abs(lat) <= 90))
+            throw new Error(`${lon} ${lat} is not a longitude followed by a latitude, in degrees.`);
+        const position = ol.proj.fromLonLat([lon, lat]);
+        if (remembers) exact.set(position.join(), [lon, lat]);
+        return position;
+    });
+    return plain.readGeometry({ type, coordinates: projected });
+}
+
+/** GeoJSON has no circles, so a circle is stored as a regular polygon. This finds the circle again, if there is one. */
+function recogniseCircle({ type, coordinates: [ring, ...holes] }) {
+    if (type !== 'Polygon' || holes.length || ring.length !== CIRCLE_VERTICES + 1) return null;
+    const centre = [0, 1].map((axis) => (ring[0][axis] + ring[CIRCLE_VERTICES / 2][axis]) / 2);
+    const metres = ol.sphere.getDistance(centre, ring[0]);
+    const isRound = ring.every((vertex) => Math.abs(ol.sphere.getDistance(centre, vertex) - metres) < 0.2);
+    return isRound ? circleOf(ol.proj.fromLonLat(centre), metres) : null;
+}
+
+function style(styled) {
+    const dot = (radius, fill, stroke) =>
+        new Circle({ radius, fill: new Fill({ color: fill }), stroke: new Stroke({ color: stroke, width: 2 }) });
+    if (styled === problem) return new Style({ zIndex: 2, image: dot(12, 'transparent', colour('bad')) });
+    const geometry = styled.getGeometry();
+    if (!geometry) return null;
+    const accent = colour('accent');
+    const outline = new Style({
+        image: dot(7, accent, colour('surface')),
+        fill: new Fill({ color: [...ol.color.asArray(accent).slice(0, 3), 0.14] }),
+        stroke: new Stroke({ color: accent, width: 2.5 }),
+    });
+    if (geometry.getType().endsWith('Point') || verticesOf(geometry) > MAX_HANDLES) return outline;
+    const handles = new ol.geom.MultiPoint(geometry.getFlatCoordinates(), 'XY');
+    return [outline, new Style({ zIndex: 1, geometry: handles, image: dot(4, colour('surface'), accent) })];
+}
+
+/** The vertices that the user has set so far. The sketch also has the pointer's position, and a polygon is closed. */
+function drawn() {
+    if (sketch?.getType() === 'LineString') return sketch.getCoordinates().slice(0, -1);
+    return sketch?.getType() === 'Polygon' ? sketch.getCoordinates()[0].slice(0, -2) : editing.unfinished;
+}
+
+function changed() {
+    problem.setGeometry();
+    editing.onchange();
+    renderBar();
+}
+
+/** Makes the geometry the newest version, and starts the interactions that suit it. */
+function replace(geometry) {
+    editing.history.push(geometry);
+    start();
+    changed();
+}
+
+/** Records what an interaction has done to the feature. */
+function commit() {
+    const [before, after] = [current(), feature.getGeometry()].map((each) => each.getFlatCoordinates());
+    if (before.length === after.length && before.every((value, index) => value === after[index])) return;
+    editing.history.push(feature.getGeometry().clone());
+    changed();
+}
+
+function undo() {
+    if (draw && drawn().length > 1) draw.removeLastPoint();
+    else if (draw) draw.abortDrawing();
+    else if (editing.history.length > 1) {
+        const undone = editing.history.pop();
+        const isRedrawn = !current() && undone.getType() === editing.type && editing.type in MIN_VERTICES;
+        // Undoing the end of a drawing goes on with that drawing.
+        if (isRedrawn) editing.unfinished = undone.getCoordinates();
+        if (isRedrawn && editing.type === 'Polygon') editing.unfinished = editing.unfinished[0].slice(0, -1);
+        start();
+    }
+    changed();
+}
+
+const canFinish = () => draw && drawn().length >= MIN_VERTICES[editing.type];
+
+/** Enter on the map acts as a click at its centre. */
+function drawAtCentre() {
+    const centre = map.getView().getCenter();
+    if (editing.type in MIN_VERTICES) {
+        if (String(drawn().at(-1)) === String(centre)) shape.finish();
+        else draw.appendCoordinates([centre]);
+    } else {
+        const radius = 60 * map.getView().getResolution();
+        finished(editing.type === 'Point' ? new ol.geom.Point(centre) : new ol.geom.Circle(centre, radius));
+    }
+}
+
+function finished(geometry) {
+    replace(geometry);
+    editing.ondrawn();
+}
+
+function drawing() {
+    draw = new Draw({ type: editing.type, style, stopClick: true });
+    draw.on('drawstart', (event) => {
+        sketch = event.feature.getGeometry();
+        sketch.on('change', renderBar);
+    });
+    draw.on('drawabort', () => (sketch = null));
+    draw.on('drawend', (event) => {
+        sketch = null;
+        const geometry = event.feature.getGeometry();
+        // A double click makes a circle without a radius.
+        finished(isCircle(geometry) && !radiusOf(geometry) ? circleOf(geometry.getCenter(), 50) : geometry);
+    });
+    return draw;
+}
+
+function reshaping() {
+    const features = new ol.Collection([feature]);
+    const removes = editing.mode === 'remove';
+    const interaction =
+        editing.mode === 'move'
+            ? new Translate({ features, hitTolerance: 10 })
+            : new Modify({
+                  features,
+                  style,
+                  pixelTolerance: matchMedia('(pointer: coarse)').matches ? 20 : 10,
+                  deleteCondition: (event) => click(event) && (removes || altKeyOnly(event)),
+                  insertVertexCondition: (event) => !removes && !altKeyOnly(event),
+              });
+    interaction.on(['modifyend', 'translateend'], commit);
+    return interaction;
+}
+
+const isTooLarge = () => current() && verticesOf(current()) > MAX_VERTICES;
+const hasSides = () => current() && !isTooLarge() && /Line|Polygon/.test(current().getType());
+
+/** Takes over the map's clicks for the newest version of the geometry. Other views get the map back. */
+function start() {
+    use(null);
+    layer.setVisible(state.view === 'world');
+    if (state.view !== 'world') return;
+    feature.setGeometry(current()?.clone());
+    if (!hasSides()) editing.mode = 'reshape';
+    const editor = current() ? !isTooLarge() && reshaping() : editing.type && drawing();
+    const snaps = editing.mode === 'reshape' && (hasSides() || (draw && editing.type in MIN_VERTICES));
+    const interactions = [editor, snaps && new Snap({ source: neighbours, pixelTolerance: 8 })].filter(Boolean);
+    const end = () => {
+        if (editing) editing.unfinished = current() ? [] : drawn();
+        interactions.forEach((each) => map.removeInteraction(each));
+        // An interaction listens to the feature for as long as it exists.
+        interactions.forEach((each) => each.dispose());
+        draw = sketch = null;
+    };
+    use({ end, enter: () => draw && drawAtCentre(), escape: editing.onescape });
+    interactions.forEach((each) => map.addInteraction(each));
+    if (editing.unfinished.length) draw?.appendCoordinates(editing.unfinished.splice(0));
+    renderBar();
+}
+
+function hint() {
+    if (isCircle(sketch)) return `Radius ${number(radiusOf(sketch))} m`;
+    if (draw) return DRAW_HINTS[editing.type];
+    if (!current()) return 'This entity moves, so it has no geometry.';
+    if (isTooLarge()) return `${count(verticesOf(current()), 'vertex', 'vertices')} are too many to reshape here.`;
+    if (isCircle(current())) return 'Drag the centre or the border.';
+    if (!hasSides()) return 'Drag the point to move it.';
+    if (editing.mode === 'move') return 'Drag the shape.';
+    return editing.mode === 'remove' ? 'Click a vertex to remove it.' : 'Drag a vertex, or a side to add one.';
+}
+
+let shownBar;
+
+function renderBar() {
+    if (state.view !== 'world') return;
+    const canUndo = draw ? Boolean(sketch) : editing.history.length > 1;
+    // This runs for each move of the pointer, but a screen reader should hear only of changes.
+    const content = String([hint(), canUndo, canFinish()]);
+    if (content === shownBar && $('tool').hasChildNodes()) return;
+    shownBar = content;
+    const mode = (name, label) => {
+        const onclick = () => {
+            editing.mode = name;
+            start();
+            $('tool').querySelector('[aria-pressed=true]').focus();
+        };
+        return h('button', { ariaPressed: editing.mode === name, onclick }, label);
+    };
+    fill(
+        $('tool'),
+        h('span', hint()),
+        hasSides() && [mode('reshape', 'Reshape'), mode('move', 'Move'), mode('remove', 'Remove')],
+        h('button', { disabled: !canUndo, onclick: undo }, 'Undo'),
+        draw &&
+            editing.type in MIN_VERTICES &&
+            h('button.primary', { disabled: !canFinish(), onclick: shape.finish }, 'Finish'),
+    );
+}
+
+/** Loads the areas whose borders are near the pointer, so that adjacent zones can share their vertices exactly. */
+const loadNeighbours = latest(
+    100,
+    async (signal, pixel) => {
+        const areas = (await entitiesAt(pixel, signal)).filter(({ dimension }) => dimension === 2);
+        for (const { id } of areas.filter(({ id }) => !requested.has(id)).slice(0, 5)) {
+            requested.add(id);
+            const { geometry } = await get(`entities/${encodeURIComponent(id)}`);
+            if (editing && geometry.coordinates.flat(Infinity).length <= 2 * MAX_VERTICES)
+                neighbours.addFeature(new ol.Feature(project(geometry)));
+        }
+    },
+    // Drawing works without snapping.
+    () => {},
+);
+
+export const shape = {
+    /**
+     * Begins to reshape the GeoJSON `geometry` of the entity `id`, or else to draw a `type`: Polygon, Circle, LineString
+     * or Point. Calls `onchange` after each change, `ondrawn` when a drawing is finished, and `onescape` for that key.
+     */
+    open({ id, geometry, type, ...listeners }) {
+        shape.close();
+        requested.add(id);
+        const first = geometry ? (recogniseCircle(geometry) ?? project(geometry)) : null;
+        editing = { history: [first], unfinished: [], mode: 'reshape', type, ...listeners };
+        start();
+    },
+
+    close() {
+        editing = null;
+        use(null);
+        layer.setVisible(false);
+        [feature, problem].forEach((each) => each.setGeometry());
+        [neighbours, requested, exact].forEach((each) => each.clear());
+    },
+
+    /** Ends a line or polygon that has enough vertices. */
+    finish: () => canFinish() && draw.finishDrawing(),
+
+    isChanged: () => editing.history.length > 1 || drawn().length > 0,
+
+    /** The number of vertices; 0 until a drawing is finished. */
+    vertices: () => (current() ? verticesOf(current()) : 0),
+
+    /** The extent in the map's projection, if there is a geometry. */
+    extent: () => current()?.getExtent(),
+
+    /** The GeoJSON geometry; null until a drawing is finished. */
+    geometry() {
+        if (isCircle(current())) {
+            const polygon = ol.geom.Polygon.circular(lonLat(current().getCenter()), shape.radius(), CIRCLE_VERTICES);
+            return plain.writeGeometryObject(polygon, { decimals: 7, rightHanded: true });
+        }
+        const unproject = (position) => exact.get(position.join()) ?? lonLat(position);
+        return (
+            current() && { type: current().getType(), coordinates: mapPositions(current().getCoordinates(), unproject) }
+        );
+    },
+
+    text: () => (current() ? new ol.format.WKT().writeGeometry(plain.readGeometry(shape.geometry())) : ''),
+
+    /** Replaces the geometry by WKT, or by a GeoJSON geometry or Feature. Throws an Error that says what is wrong. */
+    setText(text) {
+        let geometry;
+        try {
+            const parsed = (text.trim().startsWith('{') ? plain : new ol.format.WKT()).readFeature(text);
+            geometry = plain.writeGeometryObject(parsed.getGeometry());
+        } catch {
+            throw new Error('The geometry is neither WKT, such as POINT (13.4 52.5), nor GeoJSON.');
+        }
+        if (!geometry.coordinates?.flat(Infinity).length)
+            throw new Error('The geometry has to be a point, a line or a polygon, or several of one kind.');
+        replace(recogniseCircle(geometry) ?? project(geometry));
+    },
+
+    /** The radius in metres, if the geometry is a circle. */
+    radius: () => (isCircle(current()) ? radiusOf(current()) : null),
+
+    setRadius: (metres) => replace(circleOf(current().getCenter(), metres)),
+
+    /** Marks a longitude and latitude until the next change, and brings it into sight. */
+    mark(position) {
+        const point = new ol.geom.Point(ol.proj.fromLonLat(position));
+        problem.setGeometry(point);
+        if (!point.intersectsExtent(map.getView().calculateExtent())) map.getView().setCenter(point.getCoordinates());
+    },
+};
+
+watch(['view'], () => editing && start());
+map.on('pointermove', ({ pixel }) => editing && layer.getVisible() && (draw || hasSides()) && loadNeighbours(pixel));
+addEventListener('keydown', (event) => {
+    if (!editing || !layer.getVisible() || event.target.closest('input, textarea, dialog')) return;
+    const isUndo = (event.ctrlKey || event.metaKey) && event.key === 'z';
+    if (isUndo || (draw && event.key === 'Backspace')) undo();
+});
