@@ -66,7 +66,8 @@ public final class Location {
         return lat;
     }
 
-    Geometry point() {
+    /** The location as a new JTS point in lon/lat. */
+    public Geometry point() {
         return FACTORY.createPoint(new CoordinateXY(lon, lat));
     }
 

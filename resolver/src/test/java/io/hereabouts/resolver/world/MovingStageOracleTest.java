@@ -13,6 +13,8 @@ import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Relation;
+import io.hereabouts.resolver.explaining.Finding;
+import io.hereabouts.resolver.explaining.Membership;
 import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.geometry.GeometryCodec;
@@ -64,6 +66,20 @@ final class MovingStageOracleTest {
         try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT)) {
             return AreaCodec.read(
                     AreaCodec.write(descriptor, world.resolve(descriptor).movingReferences()));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("stages")
+    void shouldExplainALocationAsTheAreaCoversIt(String where, String match) throws Exception {
+        NeighborhoodDescriptor descriptor = descriptor(where, match);
+        Area area = area(descriptor);
+        Membership membership = new Membership(new InMemoryWorld(ResolutionLimits.DEFAULT), descriptor);
+
+        for (int i = 0; i < 20; i++) {
+            Location at = somewhere();
+            Finding finding = membership.ofLocation("bus", at);
+            assertThat(finding.isInside()).as("%s: %s", at, finding.reason()).isEqualTo(area.covers(at));
         }
     }
 

@@ -6,6 +6,8 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Relation;
+import io.hereabouts.resolver.explaining.Finding;
+import io.hereabouts.resolver.explaining.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +15,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -57,6 +61,40 @@ public abstract class RandomWorldsContract {
         try (WorldModel world = newWorld()) {
             agree(world, seed);
         }
+    }
+
+    @Test
+    void shouldExplainEachEntityAsItIsSelected() throws Exception {
+        int[] insideAndOutside = new int[2];
+        try (WorldModel world = newWorld()) {
+            for (long seed = 1; seed <= DESCRIPTORS / 50; seed++) {
+                RandomWorlds random = new RandomWorlds(seed);
+                List<PhysicalEntity> entities =
+                        IntStream.range(0, ENTITIES).mapToObj(random::entity).toList();
+                // The descriptors also name an entity that the world lacks, and one that has no geometry.
+                PhysicalEntity bus = new PhysicalEntity(
+                        entities.get(0).id(),
+                        PhysicalEntity.NO_GEOMETRY,
+                        entities.get(0).categories());
+                hold(
+                        world,
+                        Stream.concat(Stream.of(bus), entities.stream().skip(2)).toList());
+                for (int i = 0; i < 6; i++) {
+                    NeighborhoodDescriptor descriptor = random.descriptor(ENTITIES);
+                    List<EntityId> selected = world.resolve(descriptor, UnknownReferences.LEAVE_OUT)
+                            .selected();
+                    Membership membership = new Membership(world, descriptor);
+                    for (PhysicalEntity entity : entities) {
+                        Finding finding = membership.ofEntity(entity.id());
+                        assertThat(finding.isInside())
+                                .as("seed %d, %s: %s", seed, descriptor.canonicalText(), finding.reason())
+                                .isEqualTo(selected.contains(entity.id()));
+                        insideAndOutside[finding.isInside() ? 0 : 1]++;
+                    }
+                }
+            }
+        }
+        assertThat(Math.min(insideAndOutside[0], insideAndOutside[1])).isGreaterThan(DESCRIPTORS / 4);
     }
 
     /** The world of one seed, changed now and then. */

@@ -140,6 +140,16 @@ public final class ContentFilter {
             return verdicts.containsKey(filter) ? 0 : filter.compiled.worstCaseNanos(size());
         }
 
+        /**
+         * Tells people which values the filter reads in this message, such as {@code payload.speed is 57}. Takes about
+         * a millisecond. The text is empty if the filter reads nothing.
+         */
+        public String describeOperands(ContentFilter filter) {
+            return filter.readsPayload && variables.find("payload").isEmpty()
+                    ? variables.payloadProblem()
+                    : LANGUAGE.describeOperands(filter.expression, variables);
+        }
+
         public Verdict test(ContentFilter filter) {
             return verdicts.computeIfAbsent(filter, absent -> absent.evaluate(variables));
         }

@@ -3,6 +3,7 @@ package io.hereabouts.schemas.expression;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +42,24 @@ public final class EntityFilter {
      * fails if it needs {@code properties} and the entity has more than 8,192 of them, or more than 65,536 characters.
      */
     public boolean test(String id, Map<String, String> properties) {
-        Map<String, ?> variables =
-                size(properties) > Language.MAX_SIZE ? Map.of("id", id) : Map.of("id", id, "properties", properties);
         try {
-            return compiled.program().eval(variables) instanceof Boolean holds && holds;
+            return compiled.program().eval(variables(id, properties)) instanceof Boolean holds && holds;
         } catch (CelEvaluationException e) {
             return false;
         }
+    }
+
+    /**
+     * Tells people which values the filter reads in an entity, such as {@code properties.tier is "silver"}. Takes about
+     * a millisecond. The text is empty if the filter reads nothing.
+     */
+    public String describeOperands(String id, Map<String, String> properties) {
+        Map<String, ?> variables = variables(id, properties);
+        return LANGUAGE.describeOperands(expression, name -> Optional.ofNullable(variables.get(name)));
+    }
+
+    private static Map<String, ?> variables(String id, Map<String, String> properties) {
+        return size(properties) > Language.MAX_SIZE ? Map.of("id", id) : Map.of("id", id, "properties", properties);
     }
 
     /** How often one {@link #test} may read the id or the properties of an entity, from 0 to 512. */

@@ -24,6 +24,7 @@ import dev.cel.runtime.CelFunctionBinding;
 import dev.cel.runtime.CelFunctionOverload;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelStandardFunctions;
+import dev.cel.runtime.CelVariableResolver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,7 @@ final class Language {
             CelStringExtensions.Function.UPPER_ASCII);
 
     private final String input;
+    private final Set<String> variables;
     private final Cel cel;
 
     /** @param input what the variables describe, for error messages, such as {@code a message} */
@@ -124,6 +126,7 @@ final class Language {
         CelBuilder builder = functions().setResultType(resultType);
         variables.forEach(builder::addVar);
         this.input = input;
+        this.variables = Set.copyOf(variables.keySet());
         this.cel = builder.build();
     }
 
@@ -201,6 +204,18 @@ final class Language {
             CelIssue first = e.getErrors().get(0);
             throw invalid(first.getSourceLocation().getColumn(), first.getMessage());
         } catch (CelEvaluationException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Describes the values that a valid expression reads; see {@link Operands}. The expression is compiled again,
+     * because syntax trees are too large to keep for a question that is so rare.
+     */
+    String describeOperands(String expression, CelVariableResolver values) {
+        try {
+            return Operands.describe(cel.compile(expression).getAst().getExpr(), variables, values);
+        } catch (CelValidationException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }

@@ -80,6 +80,14 @@ final class Variables implements CelVariableResolver {
         };
     }
 
+    /** Says why the variable {@code payload} has no value. */
+    String payloadProblem() {
+        if (payload.remaining() > MAX_SIZE || payloadValues > MAX_VALUES) {
+            return "the payload has more than " + MAX_SIZE + " bytes or " + MAX_VALUES + " JSON values";
+        }
+        return payload.hasRemaining() ? "the payload is not JSON" : "the payload is empty";
+    }
+
     private Optional<Object> firstValues() {
         if (propertyCharacters > MAX_SIZE || properties.size() > MAX_VALUES) {
             return Optional.empty();

@@ -1,0 +1,92 @@
+package io.hereabouts.model.geometry;
+
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.neighborhood.Condition;
+import io.hereabouts.model.neighborhood.Relation;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+
+/**
+ * The nearest of several geometries, and its geodesic distance. The distance is found by bisection with the test of
+ * {@code dwithin}, so a reported distance never contradicts what a neighborhood selects. Immutable.
+ *
+ * @param index the position of the nearest geometry in the list
+ * @param metres 0 if the geometries intersect; otherwise at most 1 mm + 10⁻⁶ of the distance too large
+ */
+public record Nearest(int index, double metres) {
+
+    /** No two points on the WGS 84 ellipsoid are farther apart, in metres. */
+    private static final double ANTIPODES = 20_004_000;
+
+    /**
+     * Finds the geometry that is nearest to the candidate. Geometries whose bounding boxes are farther away than the
+     * nearest one so far are not looked at.
+     *
+     * @return empty if the candidate is empty, or if all geometries are
+     * @throws TooComplexException if the budget is exceeded
+     */
+    public static Optional<Nearest> to(Geometry candidate, List<Geometry> geometries, WorkBudget budget) {
+        if (candidate.isEmpty()) {
+            return Optional.empty();
+        }
+        Envelope box = candidate.getEnvelopeInternal();
+        // Degrees only decide the order of the search, in which the first geometry is usually the nearest.
+        double[] degrees = geometries.stream()
+                .mapToDouble(geometry -> box.distance(geometry.getEnvelopeInternal()))
+                .toArray();
+        List<Integer> order = IntStream.range(0, geometries.size())
+                .filter(index -> !geometries.get(index).isEmpty())
+                .boxed()
+                .sorted(Comparator.comparingDouble(index -> degrees[index]))
+                .toList();
+        Nearest best = null;
+        List<Envelope> reach = List.of();
+        for (int index : order) {
+            Geometry geometry = geometries.get(index);
+            if (best != null && reach.stream().noneMatch(geometry.getEnvelopeInternal()::intersects)) {
+                continue;
+            }
+            PreparedReference reference = new PreparedReference(geometry);
+            if (reference.satisfies(candidate, Condition.INTERSECTS, budget)) {
+                return Optional.of(new Nearest(index, 0));
+            }
+            if (best == null || isWithin(candidate, reference, best.metres - tolerance(best.metres), budget)) {
+                best = new Nearest(index, measure(candidate, reference, budget));
+                reach = NearBoxes.around(box, best.metres);
+            }
+        }
+        return Optional.ofNullable(best);
+    }
+
+    private static double measure(Geometry candidate, PreparedReference reference, WorkBudget budget) {
+        double tooShort = 0;
+        double enough = 1;
+        while (enough < ANTIPODES && !isWithin(candidate, reference, enough, budget)) {
+            tooShort = enough;
+            enough = Math.min(ANTIPODES, 4 * enough);
+        }
+        while (enough - tooShort > tolerance(enough)) {
+            double middle = (tooShort + enough) / 2;
+            if (isWithin(candidate, reference, middle, budget)) {
+                enough = middle;
+            } else {
+                tooShort = middle;
+            }
+        }
+        return enough;
+    }
+
+    private static double tolerance(double metres) {
+        return 0.001 + 1e-6 * metres;
+    }
+
+    private static boolean isWithin(Geometry candidate, PreparedReference reference, double metres, WorkBudget budget) {
+        return metres > 0
+                && reference.satisfies(candidate, new Condition.Related(Relation.DWITHIN, metres, null), budget);
+    }
+}

@@ -1,0 +1,108 @@
+package io.hereabouts.schemas.expression;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import dev.cel.common.ast.CelConstant;
+import dev.cel.common.ast.CelExpr;
+import dev.cel.common.navigation.CelNavigableExpr;
+import dev.cel.runtime.CelVariableResolver;
+import io.hereabouts.model.text.Decimals;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Tells people which values an expression reads, such as {@code payload.speed is 57}. */
+final class Operands {
+
+    private static final int MAX_OPERANDS = 5;
+    private static final int MAX_CHARACTERS = 60;
+    private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_]\\w*");
+
+    /** @param value null if the variable or the field does not exist */
+    private record Operand(String path, @Nullable Object value) {
+
+        Operand field(String name) {
+            return new Operand(
+                    IDENTIFIER.matcher(name).matches() ? path + "." + name : path + "[" + quoted(name) + "]",
+                    value instanceof Map<?, ?> map ? map.get(name) : null);
+        }
+
+        Operand element(long index) {
+            return new Operand(
+                    path + "[" + index + "]",
+                    value instanceof List<?> list && index >= 0 && index < list.size() ? list.get((int) index) : null);
+        }
+    }
+
+    private Operands() {}
+
+    /** Describes the first five variables and fields that the expression reads; empty if it reads none. */
+    static String describe(CelExpr expression, Set<String> names, CelVariableResolver variables) {
+        Set<String> found = new LinkedHashSet<>();
+        collect(CelNavigableExpr.fromExpr(expression), names, variables, found);
+        List<String> shown = new ArrayList<>(found);
+        return String.join(", ", shown.subList(0, Math.min(shown.size(), MAX_OPERANDS)));
+    }
+
+    private static void collect(
+            CelNavigableExpr node, Set<String> names, CelVariableResolver variables, Set<String> found) {
+        operand(node.expr(), names, variables)
+                .ifPresentOrElse(
+                        operand -> found.add(operand.path() + " is " + text(operand.value())),
+                        () -> node.children().forEach(child -> collect(child, names, variables, found)));
+    }
+
+    /** Returns empty unless the expression is a variable, followed only by field names and constant indexes. */
+    private static Optional<Operand> operand(CelExpr expression, Set<String> names, CelVariableResolver variables) {
+        CelExpr.ExprKind.Kind kind = expression.getKind();
+        if (kind == CelExpr.ExprKind.Kind.IDENT) {
+            return Optional.of(expression.ident().name().replace(".", ""))
+                    .filter(names::contains)
+                    .map(name -> new Operand(name, variables.find(name).orElse(null)));
+        }
+        if (kind == CelExpr.ExprKind.Kind.SELECT) {
+            return operand(expression.select().operand(), names, variables)
+                    .map(parent -> parent.field(expression.select().field()));
+        }
+        if (!expression.callOrDefault().function().equals("_[_]")) {
+            return Optional.empty();
+        }
+        CelConstant key = expression.call().args().get(1).constantOrDefault();
+        Optional<Operand> parent = operand(expression.call().args().get(0), names, variables);
+        if (key.getKind() == CelConstant.Kind.STRING_VALUE) {
+            return parent.map(map -> map.field(key.stringValue()));
+        }
+        return key.getKind() == CelConstant.Kind.INT64_VALUE
+                ? parent.map(list -> list.element(key.int64Value()))
+                : Optional.empty();
+    }
+
+    private static String text(@Nullable Object value) {
+        if (value == null) {
+            return "missing";
+        }
+        if (value instanceof String string) {
+            return quoted(string);
+        }
+        if (value instanceof Double number) {
+            return Math.abs(number) < 1e15 ? Decimals.format(number) : number.toString();
+        }
+        if (value instanceof List<?> list) {
+            return "a list of length " + list.size();
+        }
+        if (value instanceof Map<?, ?>) {
+            return "an object";
+        }
+        return value instanceof Boolean ? value.toString() : "null";
+    }
+
+    private static String quoted(String text) {
+        boolean isLong = text.codePointCount(0, text.length()) > MAX_CHARACTERS;
+        return new TextNode(isLong ? text.substring(0, text.offsetByCodePoints(0, MAX_CHARACTERS)) + "…" : text)
+                .toString();
+    }
+}
