@@ -61,7 +61,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                 new StateApi(state, world, config.descriptors()).addTo(routes);
                 new OgcApi(config.url(), indexed, new StateCollection(state)).addTo(routes);
 
-                started.add(new OperationsApi(config)).addTo(routes);
+                started.add(new OperationsApi(config, world)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);
 
                 StaticFiles.addTo(javalin.routes);

@@ -7,13 +7,12 @@ import static io.javalin.http.HandlerType.POST;
 
 import io.hereabouts.bridge.admin.EdgeClient;
 import io.hereabouts.bridge.admin.Edges;
-import io.hereabouts.bridge.devices.RuleReport;
-import io.hereabouts.bridge.diagnostics.Diagnosis;
 import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Explanation;
 import io.hereabouts.bridge.diagnostics.Paging;
-import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.console.explain.Explainer;
+import io.hereabouts.console.explain.Question;
+import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.EdgeSummary;
@@ -21,24 +20,24 @@ import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Edges, clients, subscriptions and explanations. Follows the leases, and asks edges as the caller. Thread-safe. */
 final class OperationsApi implements AutoCloseable {
 
-    private record Question(
+    private record Asked(
             @Nullable String client,
             @Nullable String topic,
             @Nullable String entity,
             @Nullable String location,
-            @Nullable String payload) {}
+            @Nullable String geofence,
+            @Nullable String payload,
+            @Nullable String publisher) {}
 
-    private final Explanation.Stack stack;
+    private final Explainer explainer;
     private final TopicFollower leases;
 
     /** An explanation reads whole Kafka topics. */
@@ -46,8 +45,12 @@ final class OperationsApi implements AutoCloseable {
 
     private volatile List<EdgeClient> edges = List.of();
 
-    OperationsApi(ConsoleConfig config) {
-        this.stack = new Explanation.Stack(config.kafka(), config.topics(), config.edgeTimeout());
+    OperationsApi(ConsoleConfig config, WorldModel world) {
+        this.explainer = new Explainer(
+                new Explanation.Stack(config.kafka(), config.topics(), config.edgeTimeout()),
+                () -> world,
+                config.descriptors(),
+                Clock.systemUTC());
         EdgesLog log = new EdgesLog(config.kafka(), "hereabouts-console-edges", config.topics());
         this.leases = log.follower(() -> {
             log.read(event -> {});
@@ -106,31 +109,25 @@ final class OperationsApi implements AutoCloseable {
         if (request.caller().user().isEmpty()) {
             request.caller().require(ADMINISTER);
         }
-        Question asked = request.body(Question.class);
-        String client = Request.required("client", asked.client());
-        TopicName topic = Request.parsed("topic", () -> TopicName.parse(Request.required("topic", asked.topic())));
-        Map<String, String> publication = new HashMap<>(Map.of("topic", topic.value()));
-        Optional.ofNullable(asked.entity()).ifPresent(text -> publication.put("entity", text));
-        Optional.ofNullable(asked.location()).ifPresent(text -> publication.put("location", text));
-        Optional.ofNullable(asked.payload()).ifPresent(text -> publication.put("payload", text));
-        // first: the edge decides whether the caller may know of this client
-        Diagnosis diagnosis = edges(request).diagnose(client, publication);
-        if (!diagnosis.client().isOf(request.caller().user())) {
-            // that edge may lack the console's security file
-            request.caller().require(ADMINISTER);
+        Asked asked = request.body(Asked.class);
+        Question question;
+        try {
+            question = new Question(
+                    Request.required("client", asked.client()),
+                    Request.required("topic", asked.topic()),
+                    asked.entity(),
+                    asked.location(),
+                    asked.geofence(),
+                    asked.payload(),
+                    asked.publisher());
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, String.valueOf(e.getMessage()));
         }
-        EntityId entity = Optional.ofNullable(asked.entity())
-                .or(() -> Optional.ofNullable(diagnosis.deviceRule()).map(RuleReport::entity))
-                .map(id -> Request.parsed("entity", () -> EntityId.of(id)))
-                .orElse(null);
         Shares.Permit permit = explaining.acquire(request.caller().owner());
         try (permit) {
-            return Map.of(
-                    "subscriptions",
-                    Explanation.of(stack, client, entity, topic, Clock.systemUTC(), Disclosure.to(request.caller()))
-                            .stream()
-                            .map(path -> diagnosis.complete(path).orElse(path))
-                            .toList());
+            return explainer.explain(
+                    question,
+                    new Explainer.Asker(edges(request), request.caller().user(), Disclosure.to(request.caller())));
         } catch (TimeoutException e) {
             throw new HttpStatusException(503, "Kafka: " + e.getMessage());
         }

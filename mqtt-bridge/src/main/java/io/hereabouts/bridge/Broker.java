@@ -6,6 +6,7 @@ import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
+import io.hereabouts.bridge.diagnostics.AccessChecks;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
@@ -104,7 +105,13 @@ public final class Broker {
         named.follow(subscribing);
         authorizer.follow(sessions);
         this.clients = new ClientReports(
-                loop, sessions.directory(), subscriptions, dispatcher.outboxes(), devices, publishing.points());
+                loop,
+                sessions.directory(),
+                subscriptions,
+                dispatcher.outboxes(),
+                devices,
+                publishing.points(),
+                new AccessChecks(security, table));
     }
 
     public SessionService sessions() {

@@ -462,20 +462,21 @@ class CommandsIT {
 
     @Test
     @Order(60)
-    void shouldExplainFirstThatTheWorldHasNoSuchEntity() {
-        assertThat(kafka("explain", "--client", "c", "--entity", "d9").out()).startsWith("the world has no entity d9");
+    void shouldExplainWithTheVerdictFirst() {
         assertThat(kafka("explain", "--client", "c", "--entity", "d1").out())
-                .startsWith("client c has no subscription");
-    }
-
-    @Test
-    @Order(60)
-    void shouldExplainAMessageWithoutEntity() {
+                .startsWith("No: the client has no session");
         try (MqttTestClient lamp = MqttTestClient.connected(stack.mqttPort(), "lamp")) {
             lamp.subscribe("a/lamp", MqttQos.AT_LEAST_ONCE);
+            lamp.subscribe("b", MqttQos.AT_LEAST_ONCE, "neighborhood", "{\"stages\":[{\"categories\":[\"x\"]}]}");
 
-            assertThat(kafka("explain", "--client", "lamp", "--topic", "a/lamp").out())
-                    .contains("topic filter a/lamp matches a/lamp", "its edge has asked for it");
+            assertThat(kafka("explain", "--client", "lamp", "--topic", "b", "--entity", "d9")
+                            .out()
+                            .lines())
+                    .containsExactly("No: the world model has no entity d9, so it is in no neighborhood");
+            assertThat(kafka("explain", "--client", "lamp", "--topic", "a/lamp", "--details")
+                            .out())
+                    .startsWith("Yes: the client would get the message")
+                    .contains("topic filter a/lamp matches a/lamp", "the routers' lag");
         }
     }
 

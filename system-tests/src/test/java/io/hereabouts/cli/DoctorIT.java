@@ -137,30 +137,23 @@ class DoctorIT {
                 "neighborhood-id",
                 "beside");
 
-        // routers commit every second
-        await().untilAsserted(() -> {
-            CommandResult gets = explain("--client", "explained", "--entity", "zone/2", "--topic", "t/x");
-            assertThat(gets.out())
-                    .startsWith("t/#, neighborhood beside, on edge ")
-                    .contains("zone/2 is in the neighborhood", "lag on its partition is 0")
-                    .contains(": connected, 1 subscription, 0 deliveries not acknowledged, 0 waiting")
-                    .contains("last dropped: none")
-                    .doesNotContain("BUT");
-            assertThat(gets.code()).isZero();
-        });
+        CommandResult gets = explain("--client", "explained", "--entity", "zone/2", "--topic", "t/x", "--details");
+        assertThat(gets.out())
+                .startsWith("Yes: the client would get the message")
+                .contains("zone/2 touches the reference of stage 0 (zone/1", "t/#, neighborhood beside, on edge ")
+                .contains(": connected, 1 subscription, 0 deliveries not acknowledged, 0 waiting")
+                .contains("last dropped: none");
+        assertThat(gets.code()).isZero();
         client.publish("t/x", MqttQos.AT_LEAST_ONCE, "x".repeat(2_000), "entity", "zone/2");
         await().untilAsserted(() -> assertThat(explain("--client", "explained", "--entity", "zone/2", "--topic", "t/x")
                         .out())
-                .contains("last dropped: packet_too_large"));
-        // The routers' lag is a second objection until they have committed that publication.
-        await().untilAsserted(() -> {
-            CommandResult other = explain("--client", "explained", "--entity", "zone/2", "--topic", "elsewhere");
-            assertThat(other.code()).isEqualTo(1);
-            assertThat(other.out().lines().filter(line -> line.contains("BUT")))
-                    .singleElement()
-                    .asString()
-                    .contains("topic filter t/# does not match elsewhere");
-        });
+                .contains("for the reason packet_too_large"));
+        CommandResult other = explain("--client", "explained", "--entity", "zone/2", "--topic", "elsewhere");
+        assertThat(other.code()).isEqualTo(1);
+        assertThat(other.out().lines())
+                .singleElement()
+                .asString()
+                .startsWith("No: the topic filter t/# does not match elsewhere");
         Http admin = new Http(edge.httpPort());
         assertThat(admin.get("/clients?id=explained&entity=zone/2&topic=elsewhere")
                         .body())
@@ -177,10 +170,10 @@ class DoctorIT {
                 .orElseThrow();
         CommandResult outside = explain("--client", "explained", "--entity", far);
         assertThat(outside.code()).isEqualTo(1);
-        assertThat(outside.out()).contains(far + " is not in the neighborhood (size ");
+        assertThat(outside.out()).containsPattern("^No: " + far + " is [0-9.]+ k?m from .*zone/1.*; it must touch it");
         CommandResult nobody = explain("--client", "nobody", "--entity", "zone/2", "--json");
         assertThat(nobody.code()).isEqualTo(1);
-        assertThat(nobody.out().strip()).isEqualTo("{\"unknownEntity\":false,\"subscriptions\":[],\"edge\":null}");
+        assertThat(nobody.out().strip()).startsWith("{\"verdict\":{\"outcome\":\"not-delivered\",\"reason\":");
         assertThat(run("explain", "--client", "nobody", "--entity", "zone/2", "--edge-http", "127.0.0.1:1")
                         .out())
                 .contains("127.0.0.1:1 does not answer");
@@ -219,9 +212,11 @@ class DoctorIT {
                     .isEmpty());
             assertThat(failedChecks("--location", "POINT (0 0)", "--geofence", "AROUND (9)", "-m", "2"))
                     .satisfiesExactly(
-                            line -> assertThat(line).endsWith("POINT (0 0) is outside its geofence"),
-                            line -> assertThat(line).endsWith("the client is outside the message's geofence"),
-                            line -> assertThat(line).endsWith("content filter payload > 2 is false"));
+                            line -> assertThat(line)
+                                    .endsWith("km outside the geofence, a circle of 500 m around the client"),
+                            line -> assertThat(line).endsWith("km outside the message's geofence"),
+                            line -> assertThat(line)
+                                    .endsWith("content filter payload > 2 is false, because payload is 2"));
         }
     }
 
@@ -233,14 +228,13 @@ class DoctorIT {
 
             assertThat(explain("--client", "home", "--topic", "owntracks/ann/a", "-m", "{\"lon\":1,\"lat\":2}")
                             .out())
-                    .contains(
-                            "(owntracks/{user}/{device})", "no entity phone/ann", "POINT (1 2) is inside its geofence");
+                    .contains("(owntracks/{user}/{device})", "phone/ann is inside the geofence");
             assertThat(explain("--client", "home", "--topic", "cmnd/a").code()).isEqualTo(1);
 
             home.subscribe("cmnd/#", MqttQos.AT_LEAST_ONCE);
             await().untilAsserted(() -> assertThat(
                             explain("--client", "home", "--topic", "cmnd/a").out())
-                    .contains("cmnd/# matches cmnd/a", "It goes to the client's edge"));
+                    .startsWith("Yes: "));
         }
     }
 
@@ -248,7 +242,7 @@ class DoctorIT {
         CommandResult result = explain(Stream.concat(Stream.of("--client", "car"), Stream.of(publication))
                 .toArray(String[]::new));
         List<String> failed =
-                result.out().lines().filter(line -> line.contains("BUT")).toList();
+                result.out().startsWith("No: ") ? result.out().lines().toList() : List.of();
         assertThat(result.code()).as(result.out()).isEqualTo(failed.isEmpty() ? 0 : 1);
         return failed;
     }

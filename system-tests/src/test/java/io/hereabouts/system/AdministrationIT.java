@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.password4j.BcryptFunction;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.security.HttpAuthenticator;
@@ -67,6 +68,7 @@ class AdministrationIT {
                 """
                 users:
                   root: {password: '%1$s', roles: [device, operator]}
+                  chief: {password: '%1$s', roles: [operator, surveyor]}
                   ann: {password: '%1$s', roles: [device]}
                   eve: {password: '%1$s', roles: [confined]}
                   max: {password: '%1$s', roles: [confined, device]}
@@ -77,7 +79,10 @@ class AdministrationIT {
                   confined: {subscribe: [{topics: 'cars/#', within: {neighborhoods: [area]}, geofences: true}]}
                   surveyor: {permissions: [read-world, write-world]}
                   operator: {permissions: [administer]}
-                  device: {relays: true, publish: [{topics: '#', about: anything}], subscribe: [{topics: '#'}]}
+                  device:
+                    relays: true
+                    publish: [{topics: '#', about: anything}]
+                    subscribe: [{topics: '#'}, {topics: fenced, geofences: true}]
                 """
                         .formatted(BcryptFunction.getInstance(4).hash("secret").getResult(), AREA));
         TestKafka kafka = started.add(TestKafka.shared());
@@ -208,8 +213,12 @@ class AdministrationIT {
         client(second, "own", "ann").connect().subscribe("t", AT_LEAST_ONCE, "content-filter", "payload > 2");
         client(second, "foreign", "root").connect();
 
-        await().untilAsserted(() -> assertThat(explain(200, "own").toString()).contains("payload > 2 is false"));
+        await().untilAsserted(() ->
+                assertThat(explain(200, "own").toString()).contains("payload > 2 is false, because payload is 1"));
         explain(403, "foreign");
+        explain(403, "nobody");
+        as("ann").expect(403, "POST", "explain", "{'client':'own','topic':'t','publisher':'foreign'}");
+        as("map").expect(403, "POST", "explain", "{'client':'own','topic':'t','geofence':'CIRCLE (0 0, 1)'}");
     }
 
     @Test
@@ -234,7 +243,8 @@ class AdministrationIT {
         String beside = "-0.05+0.005";
         String inside = "0.005+0.005";
 
-        await().untilAsserted(() -> assertThat(probe("root", "eve", beyond)).contains("causes the event cross"));
+        await().untilAsserted(() -> assertThat(probe("chief", "eve", beyond)).contains("causes the event cross"));
+        assertThat(probe("root", "eve", beyond)).isEqualTo(probe("root", "eve", beside));
         assertThat(probe("map", "map", beyond)).isEqualTo(probe("map", "map", beside));
         assertThat(probe("map", "map", inside)).contains("is inside");
         assertThat(probe("eve", "eve", beyond))
@@ -277,20 +287,80 @@ class AdministrationIT {
 
     @Test
     void shouldExplainMembershipOnlyToThoseWhoMayReadTheWorld() throws Exception {
-        client(first, "surveying", "ann")
-                .connect()
-                .subscribe(
-                        "t",
-                        AT_LEAST_ONCE,
-                        "neighborhood",
-                        "{\"stages\": [{\"references\": [\"zone/1\"], \"categories\": [\"zone\"]}]}");
-        String question = "{'client':'surveying','topic':'t','entity':'zone/1'}";
+        String post = "{'type':'Feature','categories':['post'],'geometry':{'type':'Point','coordinates':[0.005,%s]}}";
+        as("map").expect(200, "PUT", "entities/near", post.formatted(0.0101));
+        as("map").expect(200, "PUT", "entities/far", post.formatted(0.01057));
+        MqttTestClient surveying = client(first, "surveying", "ann").connect();
+        surveying.subscribe(
+                "t",
+                AT_LEAST_ONCE,
+                "neighborhood",
+                """
+                {"stages": [{"references": ["zone/1"], "categories": ["post"],
+                             "where": {"relation": "dwithin", "distance": 40}}]}""");
+        surveying.subscribe("fenced", AT_LEAST_ONCE, "geofence", "ENTITY (zone/1)");
+        String about = "{'client':'surveying','topic':'t','entity':'%s'}";
+        String at = "{'client':'surveying','topic':'fenced','location':'POINT (0.005 %s)'}";
 
-        assertThat(as("root").expect(200, "POST", "explain", question).toString())
-                .contains("in the neighborhood");
-        assertThat(as("ann").expect(200, "POST", "explain", question).toString())
-                .contains("read-world")
-                .doesNotContain("in the neighborhood", "size", "offset", "no filter");
+        assertThat(verdict("chief", about.formatted("far")))
+                .isEqualTo("not-delivered: far is 63 m from the reference of stage 0 (zone/1); the limit is 40 m");
+        assertThat(verdict("chief", about.formatted("near"))).startsWith("delivered");
+        assertThat(verdict("chief", at.formatted(0.011)))
+                .endsWith("the message's location is 111 m outside the geofence, the area of zone/1");
+        for (String user : List.of("ann", "root")) {
+            assertThat(verdict(user, about.formatted("far")))
+                    .isEqualTo("unknown: checking the neighborhood needs the permission read-world");
+            assertThat(checks(user, about.formatted("far")))
+                    .isEqualTo(checks(user, about.formatted("near")))
+                    .isEqualTo(checks(user, about.formatted("absent")));
+            assertThat(checks(user, at.formatted(0.011))).isEqualTo(checks(user, at.formatted(0.005)));
+        }
+    }
+
+    @Test
+    void shouldExplainByTheAclsOfSubscriberAndPublisher() throws Exception {
+        client(first, "limited", "eve").connect();
+        client(second, "listener", "ann").connect().subscribe("news", AT_LEAST_ONCE);
+
+        assertThat(verdict("eve", "{'client':'limited','topic':'news'}"))
+                .startsWith("not-delivered: the client's ACL does not allow subscribing to news");
+        assertThat(verdict("eve", "{'client':'limited','topic':'cars/1'}")).contains("has no subscription");
+        assertThat(verdict("root", "{'client':'listener','topic':'news','publisher':'limited'}"))
+                .isEqualTo("not-delivered: the ACL of the publisher limited does not allow publishing to news");
+        assertThat(verdict("root", "{'client':'listener','topic':'news','publisher':'listener'}"))
+                .startsWith("delivered");
+    }
+
+    @Test
+    void shouldExplainWhatAnOfflineSessionQueues() throws Exception {
+        MqttTestClient away = client(second, "away", "ann").startSession(600);
+        away.subscribe("kept", AT_LEAST_ONCE);
+        away.subscribe("lost", MqttQos.AT_MOST_ONCE);
+        away.disconnect();
+        await().until(() -> !get("clients/away").path("connected").asBoolean());
+
+        assertThat(verdict("ann", "{'client':'away','topic':'kept'}")).startsWith("queued: the client is offline");
+        assertThat(verdict("ann", "{'client':'away','topic':'lost'}")).matches("not-delivered: .* with QoS 0");
+    }
+
+    @Test
+    void shouldNameTheMemberOfAGroupThatGetsAMessageOnlyToAdministrators() throws Exception {
+        MqttTestClient own = client(first, "worker-a", "ann").connect();
+        MqttTestClient other = client(first, "worker-b", "root").connect();
+        own.subscribe("$share/g/jobs", AT_LEAST_ONCE);
+        other.subscribe("$share/g/jobs", AT_LEAST_ONCE);
+        List<String> jobs = List.of("job/1", "job/2", "job/3", "job/4");
+        jobs.forEach(job -> own.publish("jobs", AT_LEAST_ONCE, job, "entity", job));
+        await().until(() -> own.payloads().size() + other.payloads().size() == jobs.size());
+        String about = "{'client':'worker-a','topic':'jobs','entity':'%s'}";
+        String mine = about.formatted(own.payloads().get(0));
+        String theirs = about.formatted(other.payloads().get(0));
+
+        assertThat(verdict("ann", mine)).startsWith("delivered");
+        assertThat(verdict("root", theirs)).matches("not-delivered: .* go to client worker-b");
+        assertThat(checks("ann", theirs)).contains("go to another member").doesNotContain("worker-b");
+        assertThat(verdict("ann", "{'client':'worker-a','topic':'jobs','geofence':'CIRCLE (0 0, 9)'}"))
+                .isEqualTo("not-delivered: the message has a geofence, but the client has no current location");
     }
 
     @Test
@@ -306,12 +376,10 @@ class AdministrationIT {
                 .subscribe("cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "geofence", "CIRCLE (3 4, 10)");
         String question = "{'client':'at-lamp','topic':'cars/1','entity':'lamp'}";
 
-        await().untilAsserted(() -> assertThat(
-                        as("root").expect(200, "POST", "explain", question).toString())
-                .contains("POINT (3 4) is inside its geofence"));
-        assertThat(as("eve").expect(200, "POST", "explain", question).toString())
-                .contains("set edge.locate-entities")
-                .doesNotContain("inside its geofence");
+        await().untilAsserted(() -> assertThat(checks("chief", question)).contains("lamp is inside the geofence"));
+        for (String user : List.of("eve", "root")) {
+            assertThat(checks(user, question)).contains("edge.locate-entities").doesNotContain("inside", "POINT");
+        }
     }
 
     @Test
@@ -352,6 +420,18 @@ class AdministrationIT {
                         HttpResponse.BodyHandlers.ofString())
                 .body();
         return answer.substring(answer.indexOf("checks")).replaceAll("POINT \\(.*?\\)", "");
+    }
+
+    private String verdict(String user, String question) throws Exception {
+        JsonNode verdict = as(user).expect(200, "POST", "explain", question).path("verdict");
+        return verdict.path("outcome").asText() + ": " + verdict.path("reason").asText();
+    }
+
+    /** The whole answer, without the numbers that change from one moment to the next. */
+    private String checks(String user, String question) throws Exception {
+        return as(user).expect(200, "POST", "explain", question)
+                .toString()
+                .replaceAll("heartbeat \\d+|partition is -?\\d+", "");
     }
 
     private JsonNode explain(int status, String client) throws Exception {

@@ -138,7 +138,7 @@ class ConsolePageIT {
 
         browser.click(0.015, 0.005);
         browser.press("#inspector", "Why not?");
-        browser.sees("#inspector .item:has(.bad)", "sensor/far");
+        browser.sees("#inspector .verdict.bad", "sensor/far is ", "from the", "the limit is");
     }
 
     @Test
@@ -259,6 +259,12 @@ class ConsolePageIT {
         browser.type("#client-search", "img");
         browser.press("#clients", "<img");
         browser.sees("#dialog", MARKUP, "guest", "public/news");
+        browser.press("#dialog", "Why not?");
+        browser.sees("#dialog .verdict", "Would be delivered");
+        browser.type("#dialog [name=topic]", MARKUP, Keys.ENTER);
+        browser.sees("#dialog .verdict", "Would not be delivered", MARKUP);
+        client.subscribe("public/later", MqttQos.AT_LEAST_ONCE);
+        browser.sees("#dialog", "public/later");
         browser.press("#dialog", "Disconnect");
         assertThat(client.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
         browser.sees("#clients", "No client matches");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Explanation;
-import io.hereabouts.bridge.diagnostics.Explanation.Step;
+import io.hereabouts.bridge.diagnostics.Step;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -47,9 +47,10 @@ class ExplanationIT {
                 .build();
 
         assertThat(lease(router, renewedAt + 119_999))
-                .isEqualTo(new Step(true, "edge east was last heard of 119 s ago"));
+                .isEqualTo(Step.of(Step.Check.ROUTING, true, "edge east sent its last heartbeat 119 s ago"));
         assertThat(lease(router, renewedAt + 120_000))
-                .isEqualTo(new Step(false, "edge east was last heard of 120 s ago; start it"));
+                .isEqualTo(Step.of(
+                        Step.Check.ROUTING, false, "the client's edge east has sent no heartbeat for 120 s; start it"));
     }
 
     /** When Kafka took the lease. */
@@ -97,10 +98,10 @@ class ExplanationIT {
                         null,
                         clock,
                         Disclosure.ALL)
-                .get(0)
-                .steps()
+                .values()
                 .stream()
-                .filter(step -> step.text().contains("last heard of"))
+                .flatMap(path -> path.steps().stream())
+                .filter(step -> step.text().contains("heartbeat"))
                 .findFirst()
                 .orElseThrow();
     }

@@ -7,6 +7,7 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Explanation;
+import io.hereabouts.bridge.diagnostics.Step;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.runtime.ops.Started;
@@ -403,19 +404,21 @@ class SharedSubscriptionIT {
     }
 
     private boolean explains(String client, String entity) throws Exception {
-        List<Explanation.Path> paths = Explanation.of(
-                new Explanation.Stack(stack.kafka, stack.topics, Duration.ofSeconds(30)),
-                client,
-                EntityId.of(entity),
-                TopicName.parse("real/x"),
-                Clock.systemUTC(),
-                Disclosure.ALL);
+        List<Explanation.Path> paths = List.copyOf(Explanation.of(
+                        new Explanation.Stack(stack.kafka, stack.topics, Duration.ofSeconds(30)),
+                        client,
+                        EntityId.of(entity),
+                        TopicName.parse("real/x"),
+                        Clock.systemUTC(),
+                        Disclosure.ALL)
+                .values());
         assertThat(paths).hasSize(1);
         return paths.get(0).steps().stream()
-                .filter(step -> step.text().contains("of group g"))
-                .findFirst()
-                .orElseThrow()
-                .holds();
+                        .filter(step -> step.check() == Step.Check.SHARED_SUBSCRIPTION)
+                        .findFirst()
+                        .orElseThrow()
+                        .result()
+                == Step.Result.PASSED;
     }
 
     private static List<Integer> numbersOf(List<String> lines) {

@@ -3,12 +3,16 @@
 import { get, latest, poll, send, session } from './api.js';
 import { $, clock, closer, figures, fill, h, number, pairs } from './dom.js';
 import { state, watch } from './state.js';
+import { whyNotForm } from './why.js';
 
 const PAGE = 25;
 
 /** By name, the last reading of a counter. */
 const readings = new Map();
 let offset = 0;
+
+/** Reads the client in the dialog again. */
+let refreshClient = null;
 
 /** Per second since the last call; unknown at first, and after a restart. */
 function rate(name, total) {
@@ -166,7 +170,7 @@ function turnTo(first) {
     listSoon();
 }
 
-function subscriptionCard({ topicFilter, qos, name, properties, active }) {
+function subscriptionCard({ topicFilter, qos, name, properties, active, waitingFor }) {
     return h(
         'div.card.stack',
         h(
@@ -175,6 +179,7 @@ function subscriptionCard({ topicFilter, qos, name, properties, active }) {
             !active && h('span.badge.warn', 'not active'),
             h('span.badge', `QoS ${qos}`),
         ),
+        !active && h('p.hint', `Reason: ${waitingFor}.`),
         pairs(Object.entries({ name: name || null, ...properties })),
     );
 }
@@ -206,52 +211,96 @@ function actions(client, path) {
     ];
 }
 
-async function showClient(id, first = 0) {
+function clientFacts(client) {
+    const { edge, user, address, protocol, inFlight, queued, lastDrop } = client;
+    return pairs(
+        Object.entries({
+            State: client.connected ? 'connected' : 'offline',
+            Edge: edge,
+            User: user,
+            Address: address,
+            Protocol: protocol,
+            'In flight': inFlight,
+            Queued: queued,
+            'Last drop': lastDrop && `${lastDrop.reason} at ${clock(lastDrop.at)}`,
+        }),
+    );
+}
+
+/** Returns a function that fills the element, unless the data is the same as before: a user may be selecting text. */
+function updater(element) {
+    let shown;
+    return (data, render) => {
+        if (shown === JSON.stringify(data)) return;
+        shown = JSON.stringify(data);
+        fill(element, render());
+    };
+}
+
+function showClient(id) {
     const path = `clients/${encodeURIComponent(id)}`;
-    const show = (...content) =>
-        fill(
-            $('dialog').firstElementChild,
-            h(
-                'div.row',
-                h('h2', id),
-                closer('Close', () => $('dialog').close()),
-            ),
-            content,
+    const failure = h('p.error', { role: 'alert' });
+    const parts = [h('div', h('p.empty', 'Asking its edge…')), h('div.stack'), h('div'), h('div.stack')];
+    const [showFacts, showActions, showForm, showSubscriptions] = parts.map(updater);
+    let first = 0;
+    const turn = (label, to) =>
+        h(
+            'button',
+            {
+                onclick: () => {
+                    first = to;
+                    read();
+                },
+            },
+            label,
         );
-    show(h('p.empty', 'Asking its edge…'));
+    const read = async () => {
+        try {
+            const asked = first;
+            const [client, { total, subscriptions }] = await Promise.all([
+                get(path),
+                get('subscriptions', { client: id, offset: asked, limit: PAGE }),
+            ]);
+            if (asked !== first) return;
+            fill(failure);
+            showFacts(client, () => clientFacts(client));
+            showActions(client.connected, () => actions(client, path));
+            showForm(id, () =>
+                whyNotForm(id, subscriptions.find((each) => !/^\$(?!share\/)/.test(each.topicFilter))?.topicFilter),
+            );
+            showSubscriptions([total, subscriptions], () => [
+                h('h3', `Subscriptions (${number(total)})`),
+                subscriptions.map(subscriptionCard),
+                h(
+                    'div.chips',
+                    first > 0 && turn('Previous subscriptions', first - PAGE),
+                    first + PAGE < total && turn('Next subscriptions', first + PAGE),
+                ),
+            ]);
+        } catch (error) {
+            fill(failure, error.message);
+            showFacts(null, () => null);
+        }
+    };
+    fill(
+        $('dialog').firstElementChild,
+        h(
+            'div.row',
+            h('h2', id),
+            closer('Close', () => $('dialog').close()),
+        ),
+        failure,
+        parts,
+    );
     $('dialog').showModal();
-    try {
-        const [client, { total, subscriptions }] = await Promise.all([
-            get(path),
-            get('subscriptions', { client: id, offset: first, limit: PAGE }),
-        ]);
-        const { edge, user, address, protocol, inFlight, queued, lastDrop } = client;
-        show(
-            pairs(
-                Object.entries({
-                    Edge: edge,
-                    User: user,
-                    Address: address,
-                    Protocol: protocol,
-                    'In flight': inFlight,
-                    Queued: queued,
-                    'Last drop': lastDrop && `${lastDrop.reason} at ${clock(lastDrop.at)}`,
-                }),
-            ),
-            actions(client, path),
-            h('h3', `Subscriptions (${number(total)})`),
-            subscriptions.map(subscriptionCard),
-            first + PAGE < total && h('button', { onclick: () => showClient(id, first + PAGE) }, 'Next subscriptions'),
-        );
-    } catch (error) {
-        show(h('p.error', error.message));
-    }
+    $('dialog').addEventListener('close', () => (refreshClient = null), { once: true });
+    refreshClient = read;
+    read();
 }
 
 const refresh = () =>
     state.view === 'operations' &&
-    !$('dialog').open &&
-    Promise.all([refreshCluster(), listClients().catch(listFailed)]);
+    (refreshClient?.() ?? Promise.all([refreshCluster(), listClients().catch(listFailed)]));
 
 if (session.permissions.administer) {
     $('client-search').oninput = () => turnTo(0);

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ public final class ClientReports {
     private final Subscriptions subscriptions;
     private final Outboxes outboxes;
     private final EntityPoints points;
+    private final AccessChecks access;
 
     public ClientReports(
             EdgeLoop loop,
@@ -52,7 +54,9 @@ public final class ClientReports {
             Subscriptions subscriptions,
             Outboxes outboxes,
             Devices devices,
-            EntityPoints points) {
+            EntityPoints points,
+            AccessChecks access) {
+        this.access = access;
         this.points = points;
         this.devices = devices;
         this.loop = loop;
@@ -134,15 +138,25 @@ public final class ClientReports {
         rule.map(RuleReport::entity).ifPresent(entity -> all.putIfAbsent("entity", entity));
         rule.map(RuleReport::location).ifPresent(location -> all.putIfAbsent("location", location));
         // The point of an entity is part of the world model, so not every caller may test geofences against it.
-        if (disclosure != Disclosure.OWN) {
+        if (disclosure.world()) {
             Optional.ofNullable(all.get("entity"))
                     .map(points::of)
                     .ifPresent(point -> all.putIfAbsent("location", point.toString()));
         }
+        ClientInfo client = inSlices(List.of(session), this::info).get(0);
+        if (all.isEmpty()) {
+            return new Diagnosis(client, null, null, List.of(), List.of());
+        }
+        Probe probe = Probe.of(all);
         return new Diagnosis(
-                inSlices(List.of(session), this::info).get(0),
+                client,
                 rule.orElse(null),
-                all.isEmpty() ? List.of() : check(session.client(), Probe.of(all), disclosure));
+                all.get("location"),
+                Futures.await(
+                        loop.query(() -> access.objections(session.client(), probe, disclosure)),
+                        TIMEOUT,
+                        "check a publication"),
+                check(session.client(), probe, disclosure));
     }
 
     private <T, R> List<R> inSlices(List<T> all, Function<T, R> onLoop) {
@@ -180,23 +194,24 @@ public final class ClientReports {
         return text.isEmpty() ? null : text;
     }
 
-    /** Checks a publication against each subscription of a client. The paths are named as in {@link Explanation}. */
+    /** Checks a publication against the subscriptions for its topic. The paths are named as in {@link Explanation}. */
     private List<Explanation.Path> check(String client, Probe probe, Disclosure disclosure) {
         List<Explanation.Path> paths = new ArrayList<>();
         SubscriptionTable table = subscriptions.table();
+        EdgeChecks checks = new EdgeChecks(probe, table, outboxes.fanOut(), disclosure);
         for (Served served : served(client)) {
             Subscription each = served.subscription();
+            if (!each.isRouted()
+                    || (probe.topic() != null && !each.topicFilter().matches(probe.topic()))) {
+                continue;
+            }
             // Each subscription gets its own task, so that the edge loop serves other clients in between.
-            Future<Optional<List<Explanation.Step>>> checked =
-                    loop.query(() -> Optional.ofNullable(table.get(each.key()))
-                            .filter(Subscription::isRouted)
-                            .map(present -> probe.check(
-                                    present, table, outboxes.fanOut().events(), disclosure)));
-            Futures.await(checked, TIMEOUT, "check a publication").ifPresent(spatial -> {
-                List<Explanation.Step> steps = new ArrayList<>(spatial);
-                steps.addAll(probe.checkContent(each.constraint()));
-                paths.add(new Explanation.Path(Explanation.name(each, subscriptions.edge()), steps));
-            });
+            Future<Optional<List<Supplier<Step>>>> prepared = loop.query(() ->
+                    Optional.ofNullable(table.get(each.key())).map(present -> checks.prepare(present, loop.now())));
+            Futures.await(prepared, TIMEOUT, "check a publication")
+                    .map(steps -> steps.stream().map(Supplier::get).toList())
+                    .ifPresent(steps ->
+                            paths.add(new Explanation.Path(Explanation.name(each, subscriptions.edge()), steps)));
         }
         return paths;
     }
@@ -205,8 +220,9 @@ public final class ClientReports {
         Subscription of = served.subscription();
         boolean waits = of.isRouted() && !served.waitingFor().equals("nothing");
         // The details need a permission, because they name the partitions in which the neighborhood has members.
-        String pending =
-                disclosure == Disclosure.OWN ? "the resolver or a router has not answered" : served.waitingFor();
+        String pending = disclosure.world() || disclosure.others()
+                ? served.waitingFor()
+                : "the resolver or a router has not answered";
         String waitingFor = of.constraint().isSuspended()
                 ? "it is suspended after a change of devices.file"
                 : waits ? pending : null;

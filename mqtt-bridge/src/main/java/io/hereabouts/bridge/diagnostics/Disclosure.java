@@ -5,21 +5,18 @@ import io.hereabouts.bridge.security.Permission;
 
 /**
  * The data that an explanation may depend on. A caller can invent publications and bisect, so even an answer of yes or
- * no discloses all data that it depends on.
+ * no discloses all data that it depends on. Every explanation may depend on the subscriptions and the location of the
+ * client that it is about, and on the state of edges and routers.
+ *
+ * @param world the world model: the members of neighborhoods, and the properties and geometries of entities
+ * @param others other clients, and the last fixes of moving things
  */
-public enum Disclosure {
-    /** The client's own subscriptions and location, and the state of edges and routers. */
-    OWN,
-    /** Also the world model: the members of neighborhoods and the areas of entities. */
-    WORLD,
-    /** Also the last fixes of moving things, which may be outside of all that the client is granted. */
-    ALL;
+public record Disclosure(boolean world, boolean others) {
+
+    public static final Disclosure ALL = new Disclosure(true, true);
 
     /** Returns the most that the caller's permissions allow. */
     public static Disclosure to(Caller caller) {
-        if (caller.may(Permission.ADMINISTER)) {
-            return ALL;
-        }
-        return caller.may(Permission.READ_WORLD) ? WORLD : OWN;
+        return new Disclosure(caller.may(Permission.READ_WORLD), caller.may(Permission.ADMINISTER));
     }
 }

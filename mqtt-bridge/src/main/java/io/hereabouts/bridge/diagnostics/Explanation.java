@@ -1,7 +1,8 @@
 package io.hereabouts.bridge.diagnostics;
 
+import io.hereabouts.bridge.diagnostics.Step.Check;
+import io.hereabouts.bridge.diagnostics.Step.Result;
 import io.hereabouts.bridge.security.Permission;
-import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.model.entity.EntityId;
@@ -36,6 +37,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,33 +54,20 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Explains why a client does or does not get a publication. It follows the route backwards through Kafka: from the
  * client's subscriptions to the interests of its edge, the filters in the entity's partition, and the router that
- * applies them. It writes nothing. The checks that need the state of an edge are in {@link Probe}. Not thread-safe.
+ * applies them. It writes nothing. The checks that need the state of an edge are in {@link EdgeChecks}. Not thread-safe.
  */
 public final class Explanation {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** A placeholder for the checks that only the client's edge can make; see {@link Probe}. */
-    public static final Step AT_EDGE = new Step(false, "only its edge can check its geofence and content filter");
-
-    /**
-     * One condition for the client to get the publications.
-     *
-     * @param holds whether the condition is met
-     * @param text the finding, for people
-     */
-    public record Step(boolean holds, String text) {
-
-        /** Creates a placeholder for a check whose result the caller is not permitted to know. */
-        static Step unchecked(String what, Permission needed) {
-            return new Step(false, "checking " + what + " needs the permission " + needed);
-        }
-    }
+    /** Routers commit once a second, so a busy system always shows some lag. This many publications is a delay. */
+    private static final long NOTABLE_LAG = 10_000;
 
     /**
      * The conditions for one subscription.
@@ -88,11 +77,6 @@ public final class Explanation {
     public record Path(String subscription, List<Step> steps) {
         public Path {
             steps = List.copyOf(steps);
-        }
-
-        /** Whether all conditions are met. */
-        public boolean holds() {
-            return steps.stream().allMatch(Step::holds);
         }
     }
 
@@ -133,10 +117,10 @@ public final class Explanation {
      * @param entity null for a message without an entity
      * @param topic the topic name that is published to; null for any
      * @param clock should agree with Kafka's clock, because it is compared with the heartbeats
-     * @return one path for each subscription of the client; empty if it has none
+     * @return the path of each subscription of the client, in a stable order; empty if it has none
      * @throws TimeoutException if Kafka does not answer, or refuses a request
      */
-    public static List<Path> of(
+    public static Map<Subscription, Path> of(
             Stack stack,
             String client,
             @Nullable EntityId entity,
@@ -154,7 +138,8 @@ public final class Explanation {
         }
     }
 
-    private List<Path> explain(String client, Disclosure disclosure) throws InterruptedException, ExecutionException {
+    private Map<Subscription, Path> explain(String client, Disclosure disclosure)
+            throws InterruptedException, ExecutionException {
         StoredSessions sessions = StoredSessions.read(kafka, topics, client::equals);
         StoredClaim owner = sessions.owner(client).orElse(null);
         List<Subscription> subscriptions = owner == null
@@ -164,7 +149,7 @@ public final class Explanation {
                         .sorted(Comparator.comparing(each -> SubscriptionCodec.part(each.key())))
                         .toList();
         if (owner == null || subscriptions.isEmpty()) {
-            return List.of();
+            return Map.of();
         }
         EdgeId edge = EdgeId.of(owner.edge());
         Set<String> keys = new HashSet<>();
@@ -191,50 +176,65 @@ public final class Explanation {
                                         .filter(other -> shared.contains(other.neighborhood()))
                                         .isPresent()));
         Router router = router();
-        List<Path> paths = new ArrayList<>();
+        Map<Subscription, Path> paths = new LinkedHashMap<>();
         for (Subscription subscription : subscriptions) {
             List<Step> steps = new ArrayList<>();
             Interest interest = subscription.interest(edge);
-            matches(interest.topicFilter()).ifPresent(steps::add);
-            steps.add(lease(interest.edge(), edges));
-            steps.add(
-                    interests.containsKey(text(Keys.interest(interest)))
-                            ? new Step(true, "its edge has asked for it")
-                            : new Step(false, "its edge has not asked the resolver for it"));
-            if (interest.neighborhood().hasMembers() && disclosure == Disclosure.OWN) {
-                // The filters are left out too, because they show in which partitions the neighborhood has members.
-                steps.add(Step.unchecked("its neighborhood", Permission.READ_WORLD));
-            } else if (!interest.isDirect()) {
-                steps.addAll(filterSteps(interest, applicable, router, edges));
+            Optional<Step> matches = matches(interest.topicFilter());
+            matches.ifPresent(steps::add);
+            if (matches.isEmpty() || matches.get().result() == Result.PASSED) {
+                steps.add(lease(interest.edge(), edges));
+                steps.add(
+                        interests.containsKey(text(Keys.interest(interest)))
+                                ? routing(true, "the edge has registered its interest in Kafka")
+                                : routing(false, "edge " + edge + " has not registered the subscription in Kafka yet"));
+                if (interest.neighborhood().hasMembers() && entity == null) {
+                    steps.add(Step.of(
+                            Check.NEIGHBORHOOD,
+                            false,
+                            "the message has no entity, but the subscription selects entities by a neighborhood"));
+                } else if (interest.neighborhood().hasMembers() && !disclosure.world()) {
+                    // The filters are left out too: they show in which partitions the neighborhood has members.
+                    steps.add(Step.withheld(Check.NEIGHBORHOOD, "the neighborhood", Permission.READ_WORLD));
+                } else if (!interest.isDirect()) {
+                    steps.addAll(filterSteps(interest, subscription.baseShareName(), applicable, router, edges));
+                }
+                steps.addAll(router.progress());
             }
-            steps.add(router.routes());
-            if (subscription.constraint() instanceof Constraint.TestedAtEdge
-                    || subscription.constraint().isSuspended()) {
-                steps.add(AT_EDGE);
-            }
-            paths.add(new Path(name(subscription, edge), steps));
+            paths.put(subscription, new Path(name(subscription, edge), steps));
         }
         return paths;
     }
 
     private List<Step> filterSteps(
             Interest interest,
+            String shareName,
             Map<String, ConsumerRecord<byte[], byte[]>> applicable,
             Router router,
             EdgeRegistry edges) {
         List<Step> steps = new ArrayList<>();
-        if (interest.neighborhood().hasMembers()) {
-            steps.add(member(applicable.get(text(Keys.slice(interest.neighborhood())))));
+        if (entity != null && interest.neighborhood().hasMembers()) {
+            steps.addAll(member(entity, applicable.get(text(Keys.slice(interest.neighborhood())))));
+            if (steps.get(0).result() != Result.PASSED) {
+                // A partition in which the neighborhood has no member needs no filter.
+                return steps;
+            }
         }
         ConsumerRecord<byte[], byte[]> filter = applicable.get(text(Keys.filterInterest(interest)));
-        steps.add(
-                filter == null
-                        ? new Step(false, "there is no filter for it in " + filters)
-                        : router.applied(filter.offset()));
-        if (interest.isShared() && entity != null) {
-            steps.add(chosen(entity, interest, applicable.values(), edges));
+        if (filter == null) {
+            steps.add(routing(
+                    false, "the resolver has not passed the subscription to the routers yet (" + filters + ")"));
+            return steps;
+        }
+        steps.add(router.applied(filter.offset()));
+        if (interest.isShared()) {
+            steps.add(chosenEdge(interest, shareName, applicable.values(), edges));
         }
         return steps;
+    }
+
+    private static Step routing(boolean isMet, String text) {
+        return Step.of(Check.ROUTING, isMet, text);
     }
 
     static String name(Subscription subscription, EdgeId edge) {
@@ -253,29 +253,32 @@ public final class Explanation {
     private Optional<Step> matches(TopicFilter filter) {
         return Optional.ofNullable(topic)
                 .map(name -> filter.matches(name)
-                        ? new Step(true, "topic filter " + filter + " matches " + name)
-                        : new Step(false, "topic filter " + filter + " does not match " + name));
+                        ? Step.of(Check.TOPIC_FILTER, true, "the topic filter " + filter + " matches " + name)
+                        : Step.of(
+                                Check.TOPIC_FILTER,
+                                false,
+                                "the topic filter " + filter + " does not match " + name + ": "
+                                        + TopicMismatch.describe(filter, name)));
     }
 
     private Step lease(EdgeId edge, EdgeRegistry edges) {
         Lease lease = edges.lease(edge);
         if (lease == null) {
-            return new Step(false, "edge " + edge + " has no lease: it does not run; start it");
+            return routing(false, "the client's edge " + edge + " is not running; start it");
         }
         Duration silent = lease.age(clock.millis());
-        boolean alive = silent.compareTo(leaseAge) < 0;
-        return new Step(
-                alive,
-                "edge " + edge + " was last heard of " + silent.toSeconds() + " s ago" + (alive ? "" : "; start it"));
+        return silent.compareTo(leaseAge) < 0
+                ? routing(true, "edge " + edge + " sent its last heartbeat " + silent.toSeconds() + " s ago")
+                : routing(
+                        false,
+                        "the client's edge " + edge + " has sent no heartbeat for " + silent.toSeconds()
+                                + " s; start it");
     }
 
-    private Step member(@Nullable ConsumerRecord<byte[], byte[]> slice) {
-        if (entity == null) {
-            return new Step(false, "the publication has no entity, and the subscription has a neighborhood");
-        }
+    /** The first step says whether routers count the entity as a member of the neighborhood. */
+    private List<Step> member(EntityId entity, @Nullable ConsumerRecord<byte[], byte[]> slice) {
         if (slice == null) {
-            return new Step(
-                    false, entity + " is not in the neighborhood, which has no entity in its partition " + filters);
+            return List.of(isMember(entity, false));
         }
         try {
             Slice read = Framing.decode(slice.value(), Slice.class);
@@ -285,26 +288,43 @@ public final class Explanation {
             byte[] packed = new byte[ids.remaining()];
             ids.get(packed);
             SliceIds.decode(packed, read.getCount(), each -> found[0] |= Arrays.equals(each, id));
-            return new Step(
-                    found[0],
-                    entity + (found[0] ? " is" : " is not") + " in the neighborhood (size " + read.getTotal()
-                            + ", world version " + read.getWorldVersion() + ")");
+            return List.of(
+                    isMember(entity, found[0]),
+                    new Step(
+                            Check.ROUTING,
+                            Result.NOTE,
+                            "the neighborhood has size " + read.getTotal() + " in world version "
+                                    + read.getWorldVersion()));
         } catch (UndecodableException e) {
-            return new Step(false, "the slice in " + filters + " cannot be read: " + e.getMessage());
+            return List.of(routing(false, "the slice in " + filters + " cannot be read: " + e.getMessage()));
         }
     }
 
+    private static Step isMember(EntityId entity, boolean is) {
+        return Step.of(Check.NEIGHBORHOOD, is, entity + (is ? " is" : " is not") + " in the neighborhood");
+    }
+
     /**
-     * Checks whether routers send the entity's publications to this edge, out of all edges of the shared subscription
-     * group. The edge then chooses one of its members.
+     * Checks whether routers send the publication to this edge, out of all edges of the shared subscription group. The
+     * edge then chooses one of its members.
      */
-    private Step chosen(
-            EntityId entity, Interest own, Collection<ConsumerRecord<byte[], byte[]>> filtersNow, EdgeRegistry edges) {
+    private Step chosenEdge(
+            Interest own, String shareName, Collection<ConsumerRecord<byte[], byte[]>> filtersNow, EdgeRegistry edges) {
         Set<EdgeId> all = new TreeSet<>();
         for (ConsumerRecord<byte[], byte[]> filter : filtersNow) {
             sharedInterest(filter.key())
                     .filter(interest -> interest.group().equals(own.group()))
                     .ifPresent(interest -> all.add(interest.edge()));
+        }
+        String group = "the group " + shareName;
+        if (all.size() == 1) {
+            return routing(true, group + " has members at no other edge");
+        }
+        if (entity == null) {
+            return new Step(
+                    Check.SHARED_SUBSCRIPTION,
+                    Result.UNKNOWN,
+                    group + " has members at " + all.size() + " edges, and only one member gets each message");
         }
         // Like a router, this measures the age of a lease against the newest record, not against a clock.
         List<EdgeId> silent = edges.expired(leaseAge);
@@ -313,23 +333,35 @@ public final class Explanation {
                 Rendezvous.hash(entity.bytes()),
                 edge -> Rendezvous.hash(edge.value()),
                 edge -> edges.lease(edge) != null && !silent.contains(edge));
-        return new Step(
-                own.edge().equals(chosen),
-                "of the edges " + all + " of group " + own.group().filter().share() + " " + chosen
-                        + " has what is about " + entity + ", for one of its members");
+        String messages = "in " + group + ", the messages about " + entity + " go to ";
+        return own.edge().equals(chosen)
+                ? Step.of(Check.SHARED_SUBSCRIPTION, true, messages + "the client's edge " + chosen)
+                : Step.of(
+                        Check.SHARED_SUBSCRIPTION,
+                        false,
+                        messages + "a member at edge " + chosen + ", as long as one is connected there");
     }
 
     /** The progress of the routers in the entity's partition. */
-    private record Router(String group, long appliedUpTo, long lag) {
+    private record Router(boolean isRunning, long appliedUpTo, long lag) {
 
+        /** Only a note, because routers apply a filter up to a second before they commit its offset. */
         Step applied(long offset) {
             return new Step(
-                    appliedUpTo > offset,
-                    "the filter is at offset " + offset + ", routers of " + group + " have read up to " + appliedUpTo);
+                    Check.ROUTING,
+                    Result.NOTE,
+                    "the filter is at offset " + offset + ", and the routers have committed offset " + appliedUpTo);
         }
 
-        Step routes() {
-            return new Step(lag == 0, "the routers' lag on its partition is " + lag);
+        List<Step> progress() {
+            return List.of(
+                    routing(isRunning, isRunning ? "the routers are running" : "no router is running; start one"),
+                    lag < NOTABLE_LAG
+                            ? new Step(Check.ROUTING, Result.NOTE, "the routers' lag in this partition is " + lag)
+                            : new Step(
+                                    Check.BACKLOG,
+                                    Result.NOTE,
+                                    "the message would wait for the routers, which are " + lag + " messages behind"));
         }
     }
 
@@ -343,7 +375,19 @@ public final class Explanation {
                     .get()
                     .offset();
             return new Router(
-                    topics.routerGroup(), offset(committed.get(filters)), end - offset(committed.get(publications)));
+                    hasRouters(admin), offset(committed.get(filters)), end - offset(committed.get(publications)));
+        }
+    }
+
+    private boolean hasRouters(Admin admin) throws InterruptedException, ExecutionException {
+        try {
+            return admin.describeConsumerGroups(List.of(topics.routerGroup())).all().get().values().stream()
+                    .anyMatch(group -> !group.members().isEmpty());
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof GroupIdNotFoundException) {
+                return false;
+            }
+            throw e;
         }
     }
 

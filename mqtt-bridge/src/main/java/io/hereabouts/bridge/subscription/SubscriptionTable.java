@@ -232,6 +232,14 @@ public final class SubscriptionTable {
         return ofHandle != null && ofHandle.all.stream().anyMatch(test);
     }
 
+    /** The clients that have a subscription with this handle, such as the members of a shared subscription group. */
+    public List<String> clientsOf(long handle) {
+        OfHandle ofHandle = byHandle.get(handle);
+        return ofHandle == null
+                ? List.of()
+                : ofHandle.all.stream().map(Subscription::client).distinct().toList();
+    }
+
     /** How many of the {@linkplain #forEachCandidate candidates} have no geofence. */
     public int countUnfenced(long handle, String topic) {
         int[] count = {0};

@@ -1,0 +1,212 @@
+package io.hereabouts.console.explain;
+
+import io.hereabouts.bridge.admin.Edges;
+import io.hereabouts.bridge.devices.RuleReport;
+import io.hereabouts.bridge.diagnostics.Diagnosis;
+import io.hereabouts.bridge.diagnostics.Disclosure;
+import io.hereabouts.bridge.diagnostics.Explanation;
+import io.hereabouts.bridge.diagnostics.Explanation.Path;
+import io.hereabouts.bridge.diagnostics.Step;
+import io.hereabouts.bridge.diagnostics.Step.Check;
+import io.hereabouts.bridge.diagnostics.Step.Result;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.ClientInfo;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Explains why a client would get a publication, or why not. It joins three sources: the client's edge, the route
+ * through Kafka, and the world model. It publishes nothing. Thread-safe if its {@link World} is.
+ */
+public final class Explainer {
+
+    /** Provides the world model, which is needed only if a subscription has a neighborhood. */
+    @FunctionalInterface
+    public interface World {
+        WorldModel open() throws WorldUnavailableException, InterruptedException;
+    }
+
+    /**
+     * Who asks.
+     *
+     * @param edges the edges, which are asked with the credentials of this user
+     * @param user whose clients may be explained without {@link Disclosure#others}
+     */
+    public record Asker(Edges edges, Optional<String> user, Disclosure disclosure) {}
+
+    /** @param failure why the edge has given no diagnosis */
+    private record EdgeReport(Optional<Diagnosis> diagnosis, @Nullable HttpStatusException failure) {}
+
+    private final Explanation.Stack stack;
+    private final World world;
+    private final DescriptorLimits limits;
+    private final Clock clock;
+
+    public Explainer(Explanation.Stack stack, World world, DescriptorLimits limits, Clock clock) {
+        this.stack = stack;
+        this.world = world;
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /**
+     * Blocks while it reads the sessions, the interests and one partition of the filters from Kafka.
+     *
+     * @throws HttpStatusException 400 if an edge finds the question invalid; 401 or 403 if the asker may not know about
+     *     the client or the publisher
+     * @throws TimeoutException if Kafka does not answer
+     */
+    public Answer explain(Question question, Asker asker) throws InterruptedException, TimeoutException {
+        // The edge is asked first, because it knows whose client this is.
+        EdgeReport report = ask(question.client(), question, asker);
+        Optional<Diagnosis> edge = report.diagnosis();
+        List<Step> general = new ArrayList<>(ofPublisher(question, asker));
+        edge.ifPresent(found -> found.access().stream()
+                .filter(step -> step.check() != Check.PUBLISH_ACL)
+                .forEach(general::add));
+
+        Optional<RuleReport> rule = edge.map(Diagnosis::deviceRule);
+        EntityId entity = Optional.ofNullable(question.entity())
+                .or(() -> rule.map(RuleReport::entity))
+                .map(EntityId::of)
+                .orElse(null);
+        TopicName topic = question.topic() == null ? null : TopicName.parse(question.topic());
+        Map<Subscription, Path> routes =
+                Explanation.of(stack, question.client(), entity, topic, clock, asker.disclosure());
+        WorldReasons reasons = new WorldReasons(
+                world,
+                new DescriptorParser(limits),
+                clock,
+                entity,
+                edge.map(Diagnosis::location).map(GeofenceCodec::readLocation).orElse(null));
+
+        List<Path> paths = new ArrayList<>();
+        for (Map.Entry<Subscription, Path> route : withEdgeChecks(routes, report, question)) {
+            List<Step> steps = new ArrayList<>();
+            for (Step step : route.getValue().steps()) {
+                steps.add(
+                        asker.disclosure().world()
+                                ? reasons.refine(
+                                        step, route.getKey().constraint().descriptor())
+                                : step);
+            }
+            paths.add(new Path(route.getValue().subscription(), steps));
+        }
+        if (paths.isEmpty()) {
+            general.add(withoutSubscriptions(report));
+        }
+        edge.map(Diagnosis::client).flatMap(Explainer::lastDrop).ifPresent(general::add);
+        return new Answer(
+                Verdict.of(general, paths), paths, edge.map(Diagnosis::client).orElse(null), rule.orElse(null));
+    }
+
+    private static EdgeReport ask(String client, Question question, Asker asker) {
+        Diagnosis diagnosis;
+        try {
+            diagnosis = asker.edges().diagnose(client, question.publication());
+        } catch (HttpStatusException e) {
+            if (e.status() == 400 || !asker.disclosure().others()) {
+                throw e;
+            }
+            return new EdgeReport(Optional.empty(), e);
+        }
+        // The edge may lack the security file that the console has.
+        if (!asker.disclosure().others() && !diagnosis.client().isOf(asker.user())) {
+            throw new HttpStatusException(403, "asking about another user's client needs the permission administer");
+        }
+        return new EdgeReport(Optional.of(diagnosis), null);
+    }
+
+    private static List<Step> ofPublisher(Question question, Asker asker) {
+        String publisher = question.publisher();
+        if (publisher == null) {
+            return List.of();
+        }
+        EdgeReport report = ask(publisher, question, asker);
+        return report.diagnosis()
+                .map(found -> found.access().stream()
+                        .filter(step -> step.check() == Check.PUBLISH_ACL)
+                        .toList())
+                .orElseGet(() -> List.of(new Step(
+                        Check.PUBLISH_ACL, Result.UNKNOWN, "the publisher's ACL is unknown: " + problem(report))));
+    }
+
+    /** Adds the edge's checks to those in Kafka, and puts the subscription that comes closest first. */
+    private static List<Map.Entry<Subscription, Path>> withEdgeChecks(
+            Map<Subscription, Path> routes, EdgeReport report, Question question) {
+        Map<String, List<Step>> atEdge = new HashMap<>();
+        report.diagnosis()
+                .ifPresent(found -> found.checks().forEach(path -> atEdge.put(path.subscription(), path.steps())));
+        List<Map.Entry<Subscription, Path>> all = new ArrayList<>();
+        routes.forEach((subscription, route) -> {
+            List<Step> steps = new ArrayList<>(route.steps());
+            if (!Verdict.missesTopic(route)) {
+                steps.addAll(atEdge.getOrDefault(
+                        route.subscription(),
+                        List.of(new Step(
+                                Check.SESSION,
+                                Result.UNKNOWN,
+                                "the client's edge has not checked the message: " + problem(report)))));
+                if (subscription.options().noLocal() && question.client().equals(question.publisher())) {
+                    steps.add(Step.of(
+                            Check.NO_LOCAL, false, "the client is the publisher, and has subscribed with No Local"));
+                }
+            }
+            steps.sort(Comparator.comparing(Step::check));
+            all.add(Map.entry(subscription, new Path(route.subscription(), steps)));
+        });
+        all.sort(Map.Entry.comparingByValue(Verdict.CLOSEST_FIRST));
+        return all;
+    }
+
+    private static Step withoutSubscriptions(EdgeReport report) {
+        if (report.diagnosis().filter(found -> !found.checks().isEmpty()).isPresent()) {
+            return new Step(
+                    Check.ROUTING,
+                    Result.UNKNOWN,
+                    "the client's subscriptions are not in Kafka; they are brand new, or it is at a field edge");
+        }
+        HttpStatusException failure = report.failure();
+        if (failure == null) {
+            return Step.of(Check.SESSION, false, "the client has no subscription; it has sent none, or it was refused");
+        }
+        return Step.of(
+                Check.SESSION,
+                false,
+                failure.status() == 404
+                        ? "the client has no session: it has never connected with this id, or its session has ended"
+                        : "Kafka has no subscription of the client, and no edge has reported on it: "
+                                + problem(report));
+    }
+
+    private static Optional<Step> lastDrop(ClientInfo client) {
+        return Optional.ofNullable(client.lastDrop())
+                .map(drop -> new Step(
+                        Check.BACKLOG,
+                        Result.NOTE,
+                        "the edge last dropped a message for this client at " + drop.at() + ", for the reason "
+                                + drop.reason()));
+    }
+
+    private static String problem(EdgeReport report) {
+        HttpStatusException failure = report.failure();
+        return failure == null
+                ? "the subscription has just changed; ask again"
+                : failure.getMessage() + (failure.status() == 401 ? "; give -u and -P" : "");
+    }
+}

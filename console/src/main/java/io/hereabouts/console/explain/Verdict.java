@@ -1,0 +1,117 @@
+package io.hereabouts.console.explain;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.hereabouts.bridge.diagnostics.Explanation.Path;
+import io.hereabouts.bridge.diagnostics.Step;
+import io.hereabouts.bridge.diagnostics.Step.Check;
+import io.hereabouts.bridge.diagnostics.Step.Result;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The answer to "would the client get this message?" in the user's terms. Immutable.
+ *
+ * @param reason the one sentence that decides, without a full stop
+ * @param notes further obstacles if the client would not get the message; otherwise the reasons why it would
+ */
+public record Verdict(Outcome outcome, String reason, List<String> notes) {
+
+    public enum Outcome {
+        DELIVERED,
+        /** The client is offline, and would get the message when it resumes its session. */
+        QUEUED,
+        /** No check has failed, but a check could not be made. */
+        UNKNOWN,
+        NOT_DELIVERED;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** Orders subscriptions by how close they come to delivering the message. */
+    static final Comparator<Path> CLOSEST_FIRST = Comparator.comparing((Path path) -> outcomeOf(path.steps()))
+            .thenComparing(Verdict::missesTopic)
+            .thenComparingLong(path -> with(Result.FAILED, path.steps()).count());
+
+    /** The checks that go without saying if they pass. */
+    private static final Set<Check> UNREMARKABLE = Set.of(Check.TOPIC_FILTER, Check.SESSION, Check.ROUTING);
+
+    private static final int MAX_MISMATCHES = 3;
+
+    public Verdict {
+        notes = List.copyOf(notes);
+    }
+
+    /**
+     * Decides by the subscription that comes closest.
+     *
+     * @param general the checks that hold for all subscriptions, such as that of the publisher's ACL
+     * @param paths sorted {@linkplain #CLOSEST_FIRST closest first}
+     */
+    static Verdict of(List<Step> general, List<Path> paths) {
+        List<Step> steps = new ArrayList<>(general);
+        if (!paths.isEmpty()) {
+            Path closest = paths.get(0);
+            if (paths.size() > 1 && missesTopic(closest)) {
+                String text = "none of the client's " + paths.size() + " subscriptions matches the topic name";
+                steps.add(Step.of(Check.TOPIC_FILTER, false, text));
+                paths.stream().limit(MAX_MISMATCHES).forEach(path -> steps.addAll(path.steps()));
+            } else {
+                steps.addAll(closest.steps());
+            }
+            if (!missesTopic(closest)) {
+                // The client holds a subscription, and that was authorized when it was made.
+                steps.removeIf(step -> step.check() == Check.SUBSCRIBE_ACL);
+            }
+        }
+        steps.sort(Comparator.comparing(Step::check));
+        Outcome outcome = outcomeOf(steps);
+        List<String> texts = new ArrayList<>();
+        switch (outcome) {
+            case NOT_DELIVERED -> with(Result.FAILED, steps).forEach(step -> texts.add(step.text()));
+            case UNKNOWN -> with(Result.UNKNOWN, steps).forEach(step -> texts.add(step.text()));
+            case QUEUED -> steps.stream().filter(Verdict::isOffline).forEach(step -> texts.add(step.text()));
+            case DELIVERED -> texts.add("the client would get the message");
+        }
+        if (outcome != Outcome.NOT_DELIVERED) {
+            steps.stream()
+                    .filter(step -> step.result() != Result.UNKNOWN && !UNREMARKABLE.contains(step.check()))
+                    .forEach(step -> texts.add(step.text()));
+        }
+        return new Verdict(outcome, texts.get(0), texts.subList(1, texts.size()));
+    }
+
+    /** Whether the client would get the message, at once or when it connects again. */
+    public boolean reachesClient() {
+        return outcome == Outcome.DELIVERED || outcome == Outcome.QUEUED;
+    }
+
+    private static Outcome outcomeOf(List<Step> steps) {
+        if (with(Result.FAILED, steps).findAny().isPresent()) {
+            return Outcome.NOT_DELIVERED;
+        }
+        if (with(Result.UNKNOWN, steps).findAny().isPresent()) {
+            return Outcome.UNKNOWN;
+        }
+        return steps.stream().anyMatch(Verdict::isOffline) ? Outcome.QUEUED : Outcome.DELIVERED;
+    }
+
+    private static boolean isOffline(Step step) {
+        return step.check() == Check.SESSION && step.result() == Result.NOTE;
+    }
+
+    static boolean missesTopic(Path path) {
+        return with(Result.FAILED, path.steps()).anyMatch(step -> step.check() == Check.TOPIC_FILTER);
+    }
+
+    private static Stream<Step> with(Result result, List<Step> steps) {
+        return steps.stream().filter(step -> step.result() == result);
+    }
+}

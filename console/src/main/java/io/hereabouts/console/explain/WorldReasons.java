@@ -1,0 +1,90 @@
+package io.hereabouts.console.explain;
+
+import io.hereabouts.bridge.diagnostics.Step;
+import io.hereabouts.bridge.diagnostics.Step.Check;
+import io.hereabouts.bridge.diagnostics.Step.Result;
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.resolver.explaining.Finding;
+import io.hereabouts.resolver.explaining.Membership;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the reason from the world model to the checks of neighborhoods and moving stages. The result of a check stays
+ * that of the routers or the edge, because they decide what is delivered. A client can have thousands of neighborhoods,
+ * so no further one is looked at after three seconds. For one question, and for one thread.
+ */
+final class WorldReasons {
+
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(3);
+
+    private record Key(String descriptor, Step step) {}
+
+    private final Explainer.World world;
+    private final DescriptorParser parser;
+    private final Clock clock;
+    private final @Nullable EntityId entity;
+    private final @Nullable Location location;
+    private final Map<Key, Step> known = new HashMap<>();
+    private @Nullable Instant deadline;
+
+    WorldReasons(
+            Explainer.World world,
+            DescriptorParser parser,
+            Clock clock,
+            @Nullable EntityId entity,
+            @Nullable Location location) {
+        this.world = world;
+        this.parser = parser;
+        this.clock = clock;
+        this.entity = entity;
+        this.location = location;
+    }
+
+    /** Returns the step with a better text, or the same step if the world model has nothing to say about it. */
+    Step refine(Step step, String descriptor) throws InterruptedException {
+        boolean concernsWorld = step.check() == Check.NEIGHBORHOOD
+                ? entity != null
+                : step.check() == Check.MOVING_STAGE && location != null;
+        if (!concernsWorld || step.result() == Result.UNKNOWN) {
+            return step;
+        }
+        Key key = new Key(descriptor, step);
+        if (!known.containsKey(key) && (deadline == null || clock.instant().isBefore(deadline))) {
+            known.put(key, new Step(step.check(), step.result(), reason(step, descriptor)));
+        }
+        return known.getOrDefault(key, step);
+    }
+
+    private String reason(Step step, String descriptor) throws InterruptedException {
+        Finding finding;
+        deadline = Objects.requireNonNullElseGet(deadline, () -> clock.instant().plus(TIME_LIMIT));
+        try {
+            Membership membership = new Membership(world.open(), parser.parse(descriptor));
+            finding = step.check() == Check.NEIGHBORHOOD
+                    ? membership.ofEntity(Objects.requireNonNull(entity))
+                    : membership.ofLocation(
+                            Objects.toString(entity, "the message's location"), Objects.requireNonNull(location));
+        } catch (WorldUnavailableException
+                | UnresolvableException
+                | InvalidDescriptorException
+                | TooComplexException e) {
+            return step.text() + "; the world model cannot say why: " + e.getMessage();
+        }
+        if (step.result() == Result.NOTE || finding.isInside() == (step.result() == Result.PASSED)) {
+            return finding.reason();
+        }
+        return step.text() + ", because the resolver has not caught up with the world model, where " + finding.reason();
+    }
+}

@@ -1,0 +1,78 @@
+package io.hereabouts.bridge.diagnostics;
+
+import io.hereabouts.bridge.diagnostics.Step.Check;
+import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.security.Acl;
+import io.hereabouts.bridge.security.Admission;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.bridge.security.Security;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.avro.StoredAdmission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks a publication against a client's ACL, and against {@code edge.strict-entities}. Confined to the edge loop. */
+public final class AccessChecks {
+
+    private final Security security;
+    private final ClientAttributes clients;
+
+    public AccessChecks(Security security, ClientAttributes clients) {
+        this.security = security;
+        this.clients = clients;
+    }
+
+    /** Returns only the checks that do not pass, for the client as a publisher and as a subscriber. */
+    List<Step> objections(String client, Probe probe, Disclosure disclosure) {
+        List<Step> steps = new ArrayList<>();
+        EntityId entity = probe.entity();
+        TopicName topic = probe.topic();
+        if (entity != null && disclosure.world() && !security.isKnown(entity)) {
+            steps.add(Step.of(
+                    Check.KNOWN_ENTITY,
+                    false,
+                    "the world model has no entity " + entity + ", and with edge.strict-entities the edge refuses"
+                            + " messages about it"));
+        }
+        StoredAdmission admission = clients.admissionOf(client);
+        if (topic == null || admission == null) {
+            return steps;
+        }
+        security.access()
+                .flatMap(access -> access.aclOfRoles(Admission.of(client, admission)))
+                .ifPresent(acl -> {
+                    asPublisher(client, acl, topic.value(), Optional.ofNullable(entity), disclosure)
+                            .ifPresent(steps::add);
+                    if (!acl.hasSubscribeGrantOn(TopicFilter.parse(topic.value()), false)) {
+                        steps.add(Step.of(
+                                Check.SUBSCRIBE_ACL,
+                                false,
+                                "the client's ACL does not allow subscribing to " + topic
+                                        + "; a role of its user needs a grant for that in the security file"));
+                    }
+                });
+        return steps;
+    }
+
+    private Optional<Step> asPublisher(
+            String client, Acl acl, String topic, Optional<EntityId> entity, Disclosure disclosure) {
+        String refusal = "the ACL of the publisher " + client + " does not allow publishing to " + topic;
+        if (!acl.hasPublishGrantOn(topic)) {
+            return Optional.of(Step.of(Check.PUBLISH_ACL, false, refusal));
+        }
+        // A grant can depend on the categories of the entity, and on the neighborhoods that it is in.
+        if (entity.isPresent() && !disclosure.world()) {
+            return Optional.of(
+                    Step.withheld(Check.PUBLISH_ACL, "the publisher's ACL for an entity", Permission.READ_WORLD));
+        }
+        return security.mayPublish(Optional.of(acl), topic, entity)
+                ? Optional.empty()
+                : Optional.of(Step.of(
+                        Check.PUBLISH_ACL,
+                        false,
+                        refusal + entity.map(id -> " about " + id).orElse(" without an entity")));
+    }
+}
