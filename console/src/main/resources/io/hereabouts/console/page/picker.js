@@ -8,13 +8,15 @@ const MAX_ENTITIES = 20;
 let pickers = 0;
 
 /**
- * Makes the field. `suggest(text)` returns `{options: [{value, label, hint}], note}` or a promise of that, and `chosen`
- * gets the value of the option that the user takes. Further properties are those of the input element.
+ * Makes the field. `suggest(text, signal)` returns `{options: [{value, label, hint}], note}` or a promise of that, and
+ * `chosen` gets the value of the option that the user takes. Further properties are those of the input element.
  */
 export function picker({ suggest, chosen, ...properties }) {
     const id = `picker-${pickers++}`;
     const list = h('div.list.suggestions', { id, role: 'listbox', ariaLabel: properties.ariaLabel, tabIndex: -1 });
     const input = h('input', { role: 'combobox', ariaAutoComplete: 'list', autocomplete: 'off', ...properties });
+    let controller;
+    // While the list is open, this promise resolves when the list is up to date.
     let loading = null;
     let active = 0;
 
@@ -28,6 +30,7 @@ export function picker({ suggest, chosen, ...properties }) {
     }
 
     function close() {
+        controller?.abort();
         loading = null;
         input.ariaExpanded = false;
         input.removeAttribute('aria-activedescendant');
@@ -41,18 +44,22 @@ export function picker({ suggest, chosen, ...properties }) {
             chosen(value);
         };
         const attributes = { id: `${id}-${index}`, type: 'button', role: 'option', tabIndex: -1, onclick };
-        return h('button.item', attributes, label ?? value, h('span.hint', hint));
+        return h(label ? 'button.item.named' : 'button.item', attributes, label ?? value, h('span.hint', hint));
+    }
+
+    function render({ options = [], note }) {
+        fill(list, options.map(option), note && h('p.hint', note));
+        input.ariaExpanded = true;
+        activate(0);
     }
 
     function open() {
-        const mine = (loading = Promise.resolve(suggest(input.value.trim()))
+        controller?.abort();
+        const { signal } = (controller = new AbortController());
+        if (!loading) render({ note: 'Searching…' });
+        loading = Promise.resolve(suggest(input.value.trim(), signal))
             .catch((error) => ({ note: error.message }))
-            .then(({ options = [], note }) => {
-                if (loading !== mine) return;
-                fill(list, options.map(option), note && h('p.hint', note));
-                input.ariaExpanded = true;
-                activate(0);
-            }));
+            .then((suggestions) => signal.aborted || render(suggestions));
     }
 
     input.setAttribute('aria-controls', id);
@@ -64,7 +71,7 @@ export function picker({ suggest, chosen, ...properties }) {
         else if (!loading) return;
         else if (event.key === 'ArrowDown') activate(active + 1);
         else if (event.key === 'ArrowUp') activate(active - 1);
-        else if (event.key === 'Enter') loading.then(() => buttons()[active]?.click());
+        else if (event.key === 'Enter') loading.then((isOutdated) => isOutdated || buttons()[active]?.click());
         else if (event.key === 'Escape') close();
         else return;
         event.preventDefault();
@@ -81,9 +88,11 @@ export const entityHint = ({ id, name, categories, matched }) =>
     [categories[0], matched ?? (name && id)].filter(Boolean).join(' · ');
 
 /** Suggests entities of the world, for `picker`. */
-export async function suggestEntities(q) {
+export async function suggestEntities(q, signal) {
     if (!q) return { note: 'Type a name, an id or the value of a property.' };
-    const { total, entities } = await get('entities', { q, limit: MAX_ENTITIES });
+    // The next keystroke aborts the signal, so only a pause in typing causes a request.
+    await new Promise((resolve) => setTimeout(resolve, 150));
+    const { total, entities } = await get('entities', { q, limit: MAX_ENTITIES }, signal);
     const more = total - entities.length;
     return {
         options: entities.map((entity) => ({ value: entity.id, label: entity.name, hint: entityHint(entity) })),

@@ -10,9 +10,9 @@ const { Draw, Modify, Snap, Translate } = ol.interaction;
 const { Circle, Fill, Stroke, Style } = ol.style;
 const { altKeyOnly, click } = ol.events.condition;
 
-/** OpenLayers indexes each side of what it reshapes, which takes about a second for so many vertices. */
+/** OpenLayers indexes each side of what it reshapes, and the page stands still meanwhile. */
 const MAX_VERTICES = 20_000;
-const MAX_HANDLES = 1_000;
+const MAX_HANDLES = 400;
 const CIRCLE_VERTICES = 64;
 const MIN_VERTICES = { LineString: 2, Polygon: 3 };
 const DRAW_HINTS = {
@@ -91,8 +91,14 @@ function style(styled) {
         fill: new Fill({ color: [...ol.color.asArray(accent).slice(0, 3), 0.14] }),
         stroke: new Stroke({ color: accent, width: 2.5 }),
     });
-    if (geometry.getType().endsWith('Point') || verticesOf(geometry) > MAX_HANDLES) return outline;
-    const handles = new ol.geom.MultiPoint(geometry.getFlatCoordinates(), 'XY');
+    if (geometry.getType().endsWith('Point') || verticesOf(geometry) > MAX_VERTICES) return outline;
+    // A detailed border gets its handles when the user has zoomed in far enough to tell them apart.
+    const extent = map.getView().calculateExtent();
+    const inSight = new ol.geom.MultiPoint(geometry.getFlatCoordinates(), 'XY')
+        .getCoordinates()
+        .filter((vertex) => ol.extent.containsCoordinate(extent, vertex));
+    if (inSight.length > MAX_HANDLES) return outline;
+    const handles = new ol.geom.MultiPoint(inSight);
     return [outline, new Style({ zIndex: 1, geometry: handles, image: dot(4, colour('surface'), accent) })];
 }
 
@@ -344,6 +350,7 @@ export const shape = {
 };
 
 watch(['view'], () => editing && start());
+map.on('moveend', () => layer.changed());
 map.on('pointermove', ({ pixel }) => editing && layer.getVisible() && (draw || hasSides()) && loadNeighbours(pixel));
 addEventListener('keydown', (event) => {
     if (!editing || !layer.getVisible() || event.target.closest('input, textarea, dialog')) return;

@@ -132,13 +132,14 @@ async function refresh() {
 }
 
 const result = (id, name, hint) =>
-    h('button.item', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
+    h('button.item.named', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
 
 const search = latest(
     150,
     async (signal, limit) => {
         const q = $('search').value.trim();
         if (!q) return fill($('found'));
+        if (!$('found').hasChildNodes()) fill($('found'), h('p.empty', 'Searching…'));
         const { total, entities } = await get('entities', { q, limit }, signal);
         const more = total - entities.length;
         fill(
