@@ -1,5 +1,6 @@
 package io.hereabouts.console;
 
+import io.hereabouts.console.state.RecentEvents;
 import io.hereabouts.bridge.security.AccessControl;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.HttpAuthenticator;
@@ -45,6 +46,7 @@ public final class Console implements AutoCloseable, HealthCheck {
             Shares live = new Shares("live streams and publications", MAX_MQTT_CLIENTS, Duration.ZERO);
             Gauge.builder("hereabouts.console.clients", live::inUse).register(metrics);
             this.state = started.add(LatestState.follow(config.kafka(), config.topics(), world, metrics));
+            RecentEvents events = started.add(RecentEvents.follow(config.kafka(), config.topics()));
             this.server = Javalin.create(javalin -> {
                 configure(javalin, metrics);
                 javalin.routes.before(new SameOrigin(config));
@@ -60,6 +62,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                 new LiveApi(config, live, logins, indexed).addTo(routes);
                 new StateApi(state, world, config.descriptors()).addTo(routes);
                 new OgcApi(config.url(), indexed, new StateCollection(state)).addTo(routes);
+                new OverviewApi(state, events, world).addTo(routes);
 
                 started.add(new OperationsApi(config, world)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);

@@ -1,5 +1,6 @@
 package io.hereabouts.console;
 
+import io.hereabouts.console.map.Clusters;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.model.entity.Category;
@@ -74,12 +75,9 @@ final class EntitiesApi {
     }
 
     private Matches search(Request request) throws WorldUnavailableException {
-        String text = request.query("q");
+        String text = searchText(request);
         int offset = request.query("offset", 0, Integer.MAX_VALUE);
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
-        if (text.length() > MAX_TEXT) {
-            throw new HttpStatusException(400, "q: has " + text.length() + " characters, the limit is " + MAX_TEXT);
-        }
         WorldIndex index = indexed.recent();
         Collection<PhysicalEntity> found =
                 text.isBlank() ? index.entities() : index.search().find(text);
@@ -94,6 +92,15 @@ final class EntitiesApi {
                                 WorldIndex.name(each),
                                 EntitySearch.matchingProperty(each, text).orElse(null)))
                         .toList());
+    }
+
+    /** Returns the parameter {@code q}. Its length is limited, because each of its words costs a scan. */
+    static String searchText(Request request) {
+        String text = request.query("q");
+        if (text.length() > MAX_TEXT) {
+            throw new HttpStatusException(400, "q: has " + text.length() + " characters, the limit is " + MAX_TEXT);
+        }
+        return text;
     }
 
     private Found at(Request request) throws WorldUnavailableException {

@@ -1,5 +1,6 @@
 package io.hereabouts.console;
 
+import java.util.function.Predicate;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
 import java.text.Normalizer;
@@ -133,6 +134,19 @@ final class EntitySearch {
             }
         }
         return byRank.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Returns a test whether a text has every word of the search, by the same rules. An empty search accepts all. */
+    static Predicate<String> matcher(String search) {
+        if (search.isBlank()) {
+            return text -> true;
+        }
+        List<String> words = new Query(search).words;
+        return text -> {
+            boolean isAscii = text.chars().allMatch(letter -> letter < 0x80);
+            String folded = isAscii ? text.toLowerCase(Locale.ROOT) : fold(text + "\n" + withoutUmlauts(text));
+            return words.stream().allMatch(folded::contains);
+        };
     }
 
     /** Tells why an entity was found: a property as {@code key=value} that has a word which the id and the name lack. */

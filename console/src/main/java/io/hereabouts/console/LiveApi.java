@@ -1,5 +1,6 @@
 package io.hereabouts.console;
 
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
@@ -69,7 +70,10 @@ final class LiveApi {
                 .build();
         LiveBuffer buffer = new LiveBuffer(config.names());
         try (EdgeConnection connection = new EdgeConnection(config, clients, request)) {
-            connection.connect(properties(null, asked.location()));
+            connection.connect(properties(null, asked.location())
+                    .extend()
+                    .add(config.names().eventTime(), EventTimeProperty.ALWAYS)
+                    .build());
             LiveStatus status = new LiveStatus();
             connection.listen(status.before(publish -> buffer.add(publish, Instant.now()), subscribe));
             Optional<String> reason = connection.subscribe(subscribe);

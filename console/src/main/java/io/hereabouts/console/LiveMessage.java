@@ -1,5 +1,6 @@
 package io.hereabouts.console;
 
+import io.hereabouts.model.text.Timestamps;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A PUBLISH as the live view lists it, cut to a bounded size.
  *
+ * @param at when the console received the message
+ * @param time the event time, which is earlier for a retained or replayed message
  * @param payload Base64 if {@code binary}
  * @param bytes of the whole payload
  * @param correlationData Base64
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LiveMessage(
         Instant at,
+        Instant time,
         String topic,
         int qos,
         boolean retain,
@@ -47,6 +51,7 @@ record LiveMessage(
         OptionalLong expiry = publish.getMessageExpiryInterval();
         return new LiveMessage(
                 at,
+                eventTime(publish, names, at),
                 cut(publish.getTopic()),
                 publish.getQos().getCode(),
                 publish.isRetain(),
@@ -63,6 +68,14 @@ record LiveMessage(
                 publish.getResponseTopic().map(LiveMessage::cut).orElse(null),
                 publish.getCorrelationData().map(LiveMessage::base64).orElse(null),
                 expiry.isPresent() ? expiry.getAsLong() : null);
+    }
+
+    /** Returns the time in the user property {@code event-time}, or else the arrival. */
+    static Instant eventTime(Mqtt5Publish publish, UserPropertyNames names, Instant arrival) {
+        return values(publish, names.eventTime())
+                .flatMap(text -> Timestamps.parse(text).stream().mapToObj(Instant::ofEpochMilli))
+                .findFirst()
+                .orElse(arrival);
     }
 
     /** Of the user properties with this name. */

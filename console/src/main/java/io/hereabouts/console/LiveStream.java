@@ -1,5 +1,6 @@
 package io.hereabouts.console;
 
+import io.hereabouts.console.map.MarkerPoint;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -85,17 +86,10 @@ final class LiveStream {
         }
     }
 
-    private Optional<Coordinate> place(EntityId id) {
-        return places.flatMap(index -> index.entity(id))
+    private Optional<Coordinate> place(String id) {
+        return places.flatMap(index -> index.entity(EntityId.of(id)))
                 .filter(PhysicalEntity::hasGeometry)
-                .map(entity -> middle(entity.geometry()));
-    }
-
-    /** The interior point of a line is a vertex, often one that it shares with other lines. */
-    private static Coordinate middle(Geometry geometry) {
-        return geometry.getDimension() == 1
-                ? new LengthIndexedLine(geometry).extractPoint(geometry.getLength() / 2)
-                : geometry.getInteriorPoint().getCoordinate();
+                .map(entity -> MarkerPoint.of(entity.geometry()).getCoordinate());
     }
 
     private void write(Object line) throws IOException {

@@ -14,14 +14,15 @@ import java.util.regex.Pattern;
 import org.eclipse.jetty.http.MimeTypes;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the page, OpenLayers and the OpenAPI document from the class path, to everybody. Thread-safe. */
+/** Serves the page, its libraries and the OpenAPI document from the class path, to everybody. Thread-safe. */
 final class StaticFiles {
 
     /** The route that takes what no other route takes. */
     static final String ANY_PATH = "/*";
 
     private static final String OPENLAYERS = "/META-INF/resources/webjars/ol/10.7.0/";
-    private static final Pattern FILE = Pattern.compile("[\\w-][\\w/-]*\\.\\w+");
+    private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
+    private static final Pattern FILE = Pattern.compile("[\\w-][\\w/-]*(\\.\\w+){1,2}");
 
     /** Anybody can ask for these files, so a request must not cost a compression. */
     private static final Map<String, Resource> LOADED = new ConcurrentHashMap<>();
@@ -34,6 +35,8 @@ final class StaticFiles {
         routes.get("/api/openapi.json", http -> send(http, "", "openapi.json"));
         routes.get("/ol/ol.js", http -> send(http, OPENLAYERS, "dist/ol.js"));
         routes.get("/ol/ol.css", http -> send(http, OPENLAYERS, "ol.css"));
+        routes.get("/uplot/uplot.js", http -> send(http, UPLOT, "uPlot.esm.js"));
+        routes.get("/uplot/uplot.css", http -> send(http, UPLOT, "uPlot.min.css"));
         routes.get(ANY_PATH, http -> send(http, "page/", http.path().substring(1)));
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.console;
 
+import io.hereabouts.console.map.Clusters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.Category;

@@ -266,10 +266,10 @@ class HttpApiIT {
                 var blind = writer.live("{'topicFilter':'open/a'}")) {
             writer.expect(204, "POST", "publish", "{'topic':'open/a','entity':'gate/1','payload':'57'}");
             assertThat(reader.line(seeing, "gate/1")
-                            .at("/things/0/values/value")
+                            .at("/things/0/payloads/0/payload")
                             .asInt())
                     .isEqualTo(57);
-            assertThat(writer.line(blind, "gate/1").path("things")).isEmpty();
+            assertThat(writer.line(blind, "gate/1").at("/things/0/position").isNull()).isTrue();
         }
     }
 

@@ -61,6 +61,12 @@ public final class StateCommand implements Callable<Integer> {
                     + " 'ENVELOPE (west, east, north, south)', with --near 'AROUND (metres)'; or a file with one")
     private @Nullable String within;
 
+    @Option(
+            names = "--inside",
+            paramLabel = "SITE",
+            description = "only entities that have entered this geofence of a collection, and have not left it")
+    private @Nullable String inside;
+
     @Option(names = "--bbox", paramLabel = "WEST,SOUTH,EAST,NORTH", description = "only entities in this box")
     private @Nullable String bbox;
 
@@ -133,6 +139,7 @@ public final class StateCommand implements Callable<Integer> {
             boolean isFile = !within.contains("(") && !within.contains("{");
             parameters.put("within", isFile ? read("--within", Path.of(within)) : within);
         }
+        Optional.ofNullable(inside).ifPresent(text -> parameters.put("inside", text));
         Optional.ofNullable(bbox).ifPresent(text -> parameters.put("bbox", text));
         Optional.ofNullable(near).ifPresent(text -> parameters.put("near", text));
         Optional.ofNullable(category).ifPresent(text -> parameters.put("category", text));

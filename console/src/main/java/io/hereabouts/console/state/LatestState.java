@@ -131,11 +131,7 @@ public final class LatestState implements AutoCloseable {
         StateQuery query = parser.parse(descriptor, Instant.now());
         List<String> warnings = new ArrayList<>();
         ObjectNode behind = prepare(warnings);
-        try {
-            join.update();
-        } catch (WorldUnavailableException e) {
-            warnings.add(NO_WORLD + e.getMessage());
-        }
+        joinWorld(warnings);
         Page page;
         try {
             page = query.run(table, deadline());
@@ -152,6 +148,22 @@ public final class LatestState implements AutoCloseable {
         page.matches().forEach(match -> features.add(StateFeatures.of(match.entity(), match.metres())));
         collection.put("next", Objects.toString(page.next(), null));
         return complete(collection, behind, warnings);
+    }
+
+    /** Returns the counts, the list and the markers of an overview. */
+    public ObjectNode overview(Overview overview) throws InterruptedException {
+        List<String> warnings = new ArrayList<>();
+        ObjectNode behind = prepare(warnings);
+        joinWorld(warnings);
+        return complete(overview.answer(table), behind, warnings);
+    }
+
+    private void joinWorld(List<String> warnings) throws InterruptedException {
+        try {
+            join.update();
+        } catch (WorldUnavailableException e) {
+            warnings.add(NO_WORLD + e.getMessage());
+        }
     }
 
     /** Waits until the table is loaded, adds warnings about its age, and returns how far it is behind. */

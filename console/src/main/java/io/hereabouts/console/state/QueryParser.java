@@ -72,6 +72,7 @@ public final class QueryParser {
                 .map(seconds -> now.minusSeconds(seconds).toEpochMilli())
                 .orElse(Long.MIN_VALUE);
         Category category = read("category", Category::of).orElse(null);
+        EntityId inside = read("inside", EntityId::of).orElse(null);
         Selection.Filter filter = read("filter", this::filter).orElse(null);
 
         List<SearchArea> areas = new ArrayList<>();
@@ -90,7 +91,7 @@ public final class QueryParser {
         }
         String prefix = parameters.getOrDefault("prefix", "");
         return new StateQuery(
-                new Selection(areas, members, prefix, category, heardSince, filter), origin, after, limit);
+                new Selection(areas, members, prefix, category, inside, heardSince, filter), origin, after, limit);
     }
 
     /** Names the categories of the query that are probably mistakes, if the caller may know that. */
@@ -160,7 +161,7 @@ public final class QueryParser {
     }
 
     /** @param form the names of the numbers, separated by commas */
-    private static double[] numbers(String text, String form) {
+    static double[] numbers(String text, String form) {
         List<String> parts = Stream.of(text.split(",", -1)).map(String::strip).toList();
         if (parts.size() != form.split(",", -1).length || !parts.stream().allMatch(Decimals::isDecimal)) {
             throw new IllegalArgumentException("is '" + text + "', expected " + form + " in degrees");

@@ -19,6 +19,7 @@ import org.locationtech.jts.geom.Envelope;
  *
  * @param members the sorted entities of a neighborhood; null for any entity
  * @param prefix what ids begin with
+ * @param inside a geofence of a collection, which the tracker has seen the entity enter and not exit
  * @param heardSince the earliest time at which an entity was last heard, in milliseconds since 1970-01-01T00:00Z
  * @param filter has to be true for one of the entity's last payloads
  */
@@ -27,10 +28,11 @@ record Selection(
         @Nullable List<EntityId> members,
         String prefix,
         @Nullable Category category,
+        @Nullable EntityId inside,
         long heardSince,
         @Nullable Filter filter) {
 
-    static final Selection ALL = new Selection(List.of(), null, "", null, Long.MIN_VALUE, null);
+    static final Selection ALL = new Selection(List.of(), null, "", null, null, Long.MIN_VALUE, null);
 
     /** The charge for the cheap conditions; the budget of a query is a deadline, so it need not be exact. */
     private static final int STEPS_PER_TEST = 10;
@@ -78,6 +80,7 @@ record Selection(
         return entity.lastHeard() >= heardSince
                 && entity.id().startsWith(prefix)
                 && (category == null || (physical != null && physical.isA(category)))
+                && (inside == null || entity.geofences().stream().anyMatch(each -> each.geofence().equals(inside.value())))
                 && (members == null || Collections.binarySearch(members, EntityId.of(entity.id())) >= 0)
                 && areas.stream().allMatch(area -> area.contains(entity, budget))
                 && (filter == null || filter.passes(entity));

@@ -1,5 +1,6 @@
 package io.hereabouts.console.state;
 
+import org.locationtech.jts.geom.Coordinate;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.EntityState;
@@ -134,6 +135,11 @@ final class StateRow {
     /** The bounding box of {@link #geometry}, in degrees. */
     Envelope box() {
         return hasFix() ? new Envelope(lon, lon, lat, lat) : geometry().getEnvelopeInternal();
+    }
+
+    /** The centre of the {@link #box}, for an entity that has a place. */
+    Coordinate centre() {
+        return hasFix() ? new CoordinateXY(lon, lat) : box().centre();
     }
 
     /** The location of the entity if its {@link #geometry} is a point, or else null. */

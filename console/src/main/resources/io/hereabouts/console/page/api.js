@@ -1,6 +1,7 @@
 // The console's HTTP API; see api/openapi.json.
 
 import { parseForeign } from './dom.js';
+import { synchronize } from './time.js';
 
 /** The user, its permissions and the edge's address; filled before the views start. */
 export const session = {};
@@ -14,6 +15,7 @@ export async function request(method, path, body, signal, headers) {
     const response = await fetch(`api/${path}`, { method, signal, ...json }).catch(() => {
         throw new Error('The console does not answer. Check that it is running.');
     });
+    if (path === 'session') synchronize(response.headers.get('Date'));
     if (response.ok) return response;
     if (response.status === 401 && session.authenticated) location.reload();
     const problem = await response.json().catch(() => ({ error: `${response.status} ${response.statusText}` }));
@@ -36,7 +38,7 @@ export async function* stream(path, body, signal) {
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
         const lines = (rest + chunk.value).split('\n');
         rest = lines.pop();
-        for (const line of lines) yield JSON.parse(line);
+        for (const line of lines) yield parseForeign(line);
     }
 }
 
@@ -53,8 +55,29 @@ export function latest(millis, task, failed) {
     };
 }
 
-/** Runs the task now, and again after each pause while the page is visible. */
-export async function poll(millis, task) {
-    if (!document.hidden) await task();
-    setTimeout(() => poll(millis, task), millis);
+/**
+ * Runs the task now, and again at this interval while the page is visible. A slow task gets longer pauses, so that it
+ * cannot keep the console busy. Returns a function that runs the task as soon as possible.
+ */
+export function poll(millis, task) {
+    let timer;
+    let isRunning = false;
+    let isWanted = false;
+    async function run() {
+        isWanted = isRunning;
+        if (isRunning) return;
+        clearTimeout(timer);
+        isRunning = true;
+        const begin = performance.now();
+        try {
+            if (!document.hidden) await task();
+        } finally {
+            const took = performance.now() - begin;
+            isRunning = false;
+            timer = setTimeout(run, isWanted ? 0 : Math.max(millis - took, 2 * took));
+        }
+    }
+    document.addEventListener('visibilitychange', run);
+    timer = setTimeout(run);
+    return () => void run();
 }

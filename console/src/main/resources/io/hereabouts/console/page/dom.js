@@ -34,6 +34,30 @@ export function fill(parent, ...children) {
     all.toSorted((a, b) => distance(a) - distance(b))[0]?.focus({ preventScroll: true });
 }
 
+/**
+ * As `fill`, for content that changes every second: it changes the existing nodes where it can, so that a click, the
+ * focus and selected text survive. Of the event handlers, it keeps only `onclick` up to date.
+ */
+export function patch(parent, ...children) {
+    const wanted = present(children).map((child) => (child instanceof Node ? child : new Text(child)));
+    const existing = [...parent.childNodes];
+    existing.slice(wanted.length).forEach((node) => node.remove());
+    wanted.forEach((node, index) => {
+        const old = existing[index];
+        if (!old) parent.append(node);
+        else if (old.nodeName !== node.nodeName) old.replaceWith(node);
+        else if (node instanceof Element) patchElement(old, node);
+        else if (old.data !== node.data) old.data = node.data;
+    });
+}
+
+function patchElement(old, element) {
+    for (const name of old.getAttributeNames()) if (!element.hasAttribute(name)) old.removeAttribute(name);
+    for (const { name, value } of element.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+    old.onclick = element.onclick;
+    patch(old, [...element.childNodes]);
+}
+
 /** Parses JSON into objects that `h` never takes for properties. */
 export const parseForeign = (text) =>
     JSON.parse(text, (_, value) => (isObject(value) ? Object.setPrototypeOf(value, FOREIGN) : value));
@@ -56,8 +80,6 @@ export const figures = (values) =>
     Object.entries(values).map(([name, value]) => h('div.card', h('dt', name), h('dd', number(value))));
 
 const NUMBER = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
-const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 
 export const number = (value) => (value == null ? '–' : NUMBER.format(value));
 export const count = (value, one, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`;
-export const clock = (time) => TIME.format(new Date(time));

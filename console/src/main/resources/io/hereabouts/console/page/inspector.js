@@ -1,116 +1,160 @@
-// The card on the map: what was clicked, publishing as it or from there, and "Why not?".
+// The card: the entity or the place that the user has chosen. The URL names the entity, so Back closes its card.
 
-import { get, latest, post, session } from './api.js';
+import { activity, stateOf } from './activity.js';
+import { get, latest, poll, session } from './api.js';
 import { choices } from './choices.js';
 import { $, closer, fill, h, pairs } from './dom.js';
-import { liveClient } from './live.js';
-import { fit, geoJson, map, overlay } from './map.js';
-import { state, watch } from './state.js';
-import { thingAt } from './things.js';
-import { whyNot } from './why.js';
+import { fit, geoJson, lonLat, map, overlay } from './map.js';
+import { publisher } from './publisher.js';
+import { state, update, watch } from './state.js';
+import { MOVE_MILLIS, thingAt, things } from './things.js';
 
 const highlight = overlay(2);
-const draft = { topic: '', payload: '{"value": 1}' };
+
+/** The card of an entity `{id, refresh, follow}` while one is open. */
+let card = null;
 
 function open(title, ...content) {
     fill($('inspector'), h('div.row', h('h2', title), closer('Close', close)), content);
     $('inspector').focus({ preventScroll: true });
+    // on a phone, the card is the first thing below the map
+    $('workspace').scrollTop = 0;
 }
 
-function close() {
+function clear() {
     if ($('inspector').contains(document.activeElement)) $('map').focus({ preventScroll: true });
+    card = null;
+    show(null);
     fill($('inspector'));
     highlight([]);
 }
 
-const explain = (publication) => whyNot(liveClient, publication);
-
-async function publish(publication) {
-    await post('publish', { ...publication, qos: 1, retain: false });
-    return h('p', h('span.badge.good', 'Published'));
+function close() {
+    clear();
+    update({ entity: '' });
 }
 
-function publisher(id, at) {
-    const outcome = h('div.list', { role: 'status' });
-    const field = (label, name, value) =>
-        h('label', label, h('input.code', { name, value, required: name === 'topic' }));
-    const onsubmit = async (event) => {
-        event.preventDefault();
-        const { topic, payload, entity, location } = Object.fromEntries(new FormData(event.target));
-        Object.assign(draft, { topic, payload });
-        fill(outcome, h('p.hint', 'Asking the edge…'));
-        const action = event.submitter?.value === 'explain' ? explain : publish;
-        fill(
-            outcome,
-            await action({ topic, payload, entity: entity || null, location: location || null }).catch((error) =>
-                h('p.error', error.message),
-            ),
-        );
-        outcome.scrollIntoView({ block: 'nearest' });
+/** The Feature of an entity in the world model, or null. A vehicle need not be there; its state then has no category. */
+async function entityOf(id, known, signal) {
+    if (!id || !session.permissions.readWorld || known?.properties.categories.length === 0) return null;
+    return get(`entities/${encodeURIComponent(id)}`, null, signal).catch((error) => {
+        if (error.status === 404) return null;
+        throw error;
+    });
+}
+
+/** Where a vehicle is: on the map, or else in its latest state. Null for an entity that has no fix. */
+function fixOf(id, known) {
+    const thing = things[state.view]?.get(id);
+    if (state.view === 'live' && thing?.isVehicle) return thing.to;
+    return known?.properties.fixTime ? ol.proj.fromLonLat(known.geometry.coordinates) : null;
+}
+
+function mark(geometry) {
+    highlight(geometry ? [new ol.Feature({ geometry, colour: 'text', dashed: true })] : []);
+}
+
+/** Moves the map to a geometry. If the map is close enough to tell points apart, a point does not change the zoom. */
+function reveal(geometry) {
+    const view = map.getView();
+    if (geometry.getType() === 'Point' && view.getZoom() >= 15) view.setCenter(geometry.getCoordinates());
+    else fit(geometry.getExtent());
+}
+
+function followButton() {
+    const button = h('button', { ariaPressed: false, hidden: true }, 'Follow');
+    button.onclick = () => {
+        button.ariaPressed = button.ariaPressed !== 'true';
+        refresh();
     };
-    return h(
-        'details',
-        { open: state.view === 'live' || !id },
-        h('summary', id ? 'Publish as this entity' : 'Publish from here'),
+    return button;
+}
+
+async function render(signal, { id, at, zoom, entities = [] }) {
+    // the world model is worth showing also while the state is unavailable, which the card then reports
+    const known = id ? await stateOf(id).catch(() => null) : null;
+    const entity = await entityOf(id, known, signal);
+    if (signal.aborted) return;
+    const fix = fixOf(id, known);
+    const shape = entity?.geometry ?? known?.geometry ?? (at && { type: 'Point', coordinates: at });
+    const geometry = fix ? new ol.geom.Point(fix) : shape && geoJson.readGeometry(shape);
+    mark(fix ? null : geometry);
+    if (zoom && geometry) reveal(geometry);
+    card = id ? { id, follow: followButton(), ...activity(id, entity, (other) => inspect({ id: other, zoom: true })) } : null;
+    const name = entity?.name;
+    const others = [
+        ...entities.filter((each) => each.id !== id),
+        ...(id && at ? [{ name: 'This place', category: at.join(', ') }] : []),
+    ];
+    open(
+        name ?? id ?? at.join(', '),
+        name && h('p.hint.code', id),
         h(
-            'form.stack',
-            { onsubmit },
-            h(
-                'div.row',
-                field('Topic name', 'topic', draft.topic || state.topic.replace(/[+#]/g, 'test')),
-                field('Entity', 'entity', id ?? ''),
-            ),
-            field('Payload', 'payload', draft.payload),
-            field('Location', 'location', at ? `POINT (${at.join(' ')})` : ''),
-            h('div.row', h('button.primary', 'Publish'), h('button', { value: 'explain' }, 'Why not?')),
-            outcome,
+            'div.chips',
+            entity?.categories.map((category) => h('span.chip', category)),
         ),
-    );
-}
-
-/** A vehicle need not be in the world. */
-async function entityOf(id, thing, signal) {
-    if (!id || !session.permissions.readWorld) return null;
-    if (thing?.moving && (await get('entities', { q: id, limit: 1 }, signal)).entities[0]?.id !== id) return null;
-    return get(`entities/${encodeURIComponent(id)}`, null, signal);
-}
-
-/** Shows the entity `id`, or else the place `at`, and the other `entities` there. */
-export const inspect = latest(
-    0,
-    async (signal, { id, at, thing, zoom, entities = [] }) => {
-        const entity = await entityOf(id, thing, signal);
-        const geometry = entity?.geometry ?? (at && { type: 'Point', coordinates: at });
-        const feature =
-            geometry && new ol.Feature({ geometry: geoJson.readGeometry(geometry), colour: 'text', dashed: true });
-        highlight(feature ? [feature] : []);
-        if (zoom && feature) fit(feature.getGeometry().getExtent());
-        const others = [
-            ...entities.filter((each) => each.id !== id),
-            ...(id && at ? [{ name: 'This place', category: at.join(', ') }] : []),
-        ];
-        open(
-            id ?? at.join(', '),
+        h('div.chips.actions', card?.follow),
+        card?.element,
+        id && !entity && !known && state.view !== 'live' && h('p.hint', 'Nothing is known about this entity.'),
+        pairs(Object.entries(entity?.properties ?? {})),
+        publisher(id, fix ? lonLat(fix) : entity?.geometry ? null : at),
+        others.length > 0 &&
             h(
-                'div.chips',
-                entity?.categories.map((category) => h('span.chip', category)),
+                'div',
+                h('p.hint', 'Also here'),
+                choices(others, (other) => inspect({ id: other, at, entities })),
             ),
-            pairs(Object.entries({ ...entity?.properties, ...thing?.values })),
-            publisher(id, entity?.geometry && !thing?.moving ? null : at),
-            others.length > 0 &&
-                h(
-                    'div',
-                    h('p.hint', 'Also here'),
-                    choices(others, (other) => inspect({ id: other, at, entities })),
-                ),
-        );
-    },
+    );
+    refresh();
+}
+
+/** The entity id that `show` was last asked for. */
+let requested = '';
+
+const load = latest(
+    0,
+    async (signal, chosen) => chosen && render(signal, chosen),
     (error) => open('Cannot show it', h('p.error', error.message)),
 );
 
+/** Loads a card. Null only cancels the loading of the previous one. */
+function show(chosen) {
+    requested = chosen?.id ?? '';
+    load(chosen);
+}
+
+/** Shows the entity `id`, or else the place `at`, and the other `entities` there. With `zoom`, the map goes there. */
+export function inspect(chosen) {
+    const isNew = state.entity !== (chosen.id ?? '');
+    show(chosen);
+    if (isNew) update({ entity: requested });
+}
+
+const refresh = poll(MOVE_MILLIS, async () => {
+    const refreshed = card;
+    if (!card?.element.isConnected) return;
+    const fix = fixOf(card.id, await card.refresh());
+    if (card !== refreshed || !fix) return;
+    card.follow.hidden = false;
+    if (!things[state.view]?.has(card.id)) mark(new ol.geom.Point(fix));
+    else mark(null);
+    if (card.follow.ariaPressed === 'true')
+        map.getView().animate({ center: fix, duration: MOVE_MILLIS, easing: ol.easing.linear });
+});
+
+map.on('pointerdrag', () => {
+    if (card) card.follow.ariaPressed = false;
+});
 map.on('inspect', ({ pixel, at, entities }) => {
     const thing = thingAt(pixel);
-    inspect({ id: thing?.id ?? entities[0]?.id, at, entities, thing });
+    const view = map.getView();
+    if (thing?.count > 1 && view.getZoom() < 18) view.animate({ center: thing.to, zoom: view.getZoom() + 2, duration: 300 });
+    else inspect({ id: thing?.id ?? entities[0]?.id, at, entities });
 });
 addEventListener('keydown', ({ key }) => key === 'Escape' && close());
-watch(['view'], close);
+watch(['view'], () => state.entity || clear());
+watch(['entity'], () => {
+    if (state.entity === requested) return;
+    if (state.entity) show({ id: state.entity, zoom: !state.map });
+    else clear();
+});

@@ -1,21 +1,21 @@
 // The view Live: one subscription, its messages and its events. The server thins them out.
 
 import { latest, stream } from './api.js';
-import { $, clock, count, figures, fill, h, number, pairs } from './dom.js';
+import { $, count, figures, fill, h, pairs } from './dom.js';
+import { eventBadge } from './events.js';
 import { fit } from './map.js';
+import { record } from './readings.js';
 import { state, subscription, update, userProperties, watch } from './state.js';
-import { RAMP, colourBy, place, things } from './things.js';
+import { place, repaint, things } from './things.js';
+import { clock } from './time.js';
 
 const MAX_MESSAGES = 1000;
 const MAX_ROWS = 50;
 const MAX_EVENTS = 30;
-const MAX_FIELDS = 100;
 const RETRY_MILLIS = 3000;
 
 /** The client id of the subscription at the edge; null without one. */
 export let liveClient = null;
-
-const fields = new Set();
 
 /** Newest first. While paused, the list shows those of that moment. */
 let messages = [];
@@ -23,16 +23,14 @@ let paused = null;
 let events = [];
 let samples = [];
 
-const eventBadge = (event) => h(`span.badge.${event.startsWith('exit') ? 'warn' : 'good'}`, event.slice(0, 24));
-
 function row(message) {
-    const { at, topic, entity, payload } = message;
+    const { time, topic, entity, payload } = message;
     const details = h(
         'details.message',
         h(
             'summary',
-            h('div.row', h('b', topic), h('span.hint', entity), h('time.hint', clock(at))),
-            h('div.chips', message.events.map(eventBadge)),
+            h('div.row', h('b', topic), h('span.hint', entity), h('time.hint', clock(time))),
+            h('div.chips', message.retain && h('span.badge', 'retained'), message.events.map(eventBadge)),
             h('code', payload || '(no payload)'),
         ),
     );
@@ -43,6 +41,7 @@ function row(message) {
                 pairs([
                     ...message.userProperties,
                     ...Object.entries({
+                        Received: clock(message.at),
                         QoS: message.qos,
                         Retain: message.retain,
                         Payload: count(message.bytes, 'byte') + (message.binary ? ', shown in Base64' : ''),
@@ -88,24 +87,11 @@ function renderEvents() {
     fill(
         $('events'),
         events.length
-            ? events.map(({ event, at, entity, topic }) =>
-                  h('div.item', eventBadge(event), entity ?? topic, h('time.hint', clock(at))),
+            ? events.map(({ event, time, entity, topic }) =>
+                  h('div.item', eventBadge(event), entity ?? topic, h('time.hint', clock(time))),
               )
             : h('p.hint', hint),
     );
-}
-
-function renderColours() {
-    const names = [...new Set(['', state.field, ...fields])].sort();
-    if (String(names) !== String([...$('field').options].map(({ value }) => value)))
-        fill(
-            $('field'),
-            names.map((value) => h('option', { value }, value || 'no payload field')),
-        );
-    if ($('field').value !== state.field) $('field').value = state.field;
-    const range = colourBy(state.field);
-    $('legend').hidden = !range;
-    range?.forEach((value, end) => fill($('legend').children[2 * end], number(value)));
 }
 
 function renderFigures({ received, omitted }) {
@@ -117,17 +103,24 @@ function renderFigures({ received, omitted }) {
         figures({
             'Messages / s': Math.round(rate),
             Received: received,
-            'On the map': things.size,
+            'On the map': things.live.size,
             'Left out of the list': omitted,
         }),
     );
 }
 
+function move({ id, position, fixTime, payloads }) {
+    record(id, payloads);
+    const before = things.live.get(id);
+    const time = Math.max(before?.time ?? 0, ...[fixTime, ...payloads.map((each) => each.time)].filter(Boolean).map(Date.parse));
+    // a message without a location leaves a vehicle at its last fix, wherever the world model has it
+    if (before?.isVehicle && !fixTime) before.time = time;
+    else if (position) place(things.live, { id, position, time, isVehicle: fixTime != null });
+}
+
 function take(batch) {
-    place(batch.things);
-    for (const { values } of batch.things)
-        Object.keys(values).forEach((name) => fields.size < MAX_FIELDS && fields.add(name));
-    if (!state.map && things.size) fit(ol.extent.boundingExtent([...things.values()].map((thing) => thing.to)));
+    batch.things.forEach(move);
+    if (!state.map && things.live.size) fit(ol.extent.boundingExtent([...things.live.values()].map(({ to }) => to)));
     messages = [...batch.messages.toReversed(), ...messages].slice(0, MAX_MESSAGES);
     const news = batch.messages.flatMap((message) =>
         message.events.filter((event) => !event.startsWith('inside')).map((event) => ({ ...message, event })),
@@ -136,11 +129,11 @@ function take(batch) {
     if (news.length) renderEvents();
     // No further fixes arrive after an exit, so the marker would stay where the thing no longer is.
     for (const [id, { event }] of new Map(news.toReversed().map((each) => [each.entity ?? each.topic, each]))) {
-        if (event.startsWith('exit')) things.delete(id);
+        if (event.startsWith('exit')) things.live.delete(id);
     }
     // A paused list keeps its rows, but an empty one must no longer say that nothing has arrived.
     if (batch.messages.length && !paused?.length) renderMessages();
-    renderColours();
+    repaint();
     renderFigures(batch);
 }
 
@@ -151,8 +144,7 @@ function renderStatus({ reason }) {
 function subscribed({ client, reason }) {
     liveClient = client;
     [messages, events, samples] = [[], [], []];
-    things.clear();
-    fields.clear();
+    things.live.clear();
     fill($('live-error'));
     renderStatus({ reason });
     pause(false);
@@ -217,16 +209,14 @@ $('subscription').onsubmit = (event) => {
     update({ ...entered(), live: isRunning() ? '' : '1' });
 };
 $('edit').onclick = () => update({ view: 'build' });
-$('field').onchange = () => update({ field: $('field').value });
 $('pause').onclick = () => pause(!paused);
 $('message-filter').oninput = renderMessages;
 // a message that is being read must not scroll away
 $('messages').addEventListener('focusin', () => pause(true));
-$('legend').children[1].style.background = `linear-gradient(to right, ${RAMP})`;
 
 watch(['json'], () => {
     if (state.view === 'build') {
-        things.clear();
+        things.live.clear();
         update({ live: '' });
     }
     fill($('summary'), summary());
@@ -237,5 +227,4 @@ watch(['live', 'topic', 'qos', 'json', 'location'], () => {
     renderButton();
     connect();
 });
-watch(['field', 'json'], renderColours);
 renderMessages();

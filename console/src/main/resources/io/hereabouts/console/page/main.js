@@ -2,7 +2,7 @@
 
 import { get, post, send, session } from './api.js';
 import { $ } from './dom.js';
-import { state, update, watch } from './state.js';
+import { replace, state, update, watch } from './state.js';
 
 function login() {
     document.querySelectorAll('nav, main').forEach((part) => (part.hidden = true));
@@ -20,9 +20,11 @@ function login() {
 async function start() {
     const nav = document.querySelector('nav');
     const tabs = [...nav.children];
-    tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value })));
+    tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '' })));
+    const { readState, readWorld } = session.permissions;
+    if (state.view === 'now' && !readState) replace({ view: readWorld ? 'world' : 'live' });
     watch(['view'], () => {
-        if (!tabs.some((tab) => tab.value === state.view)) update({ view: 'world' });
+        if (!tabs.some((tab) => tab.value === state.view)) replace({ view: 'now' });
         tabs.forEach((tab) => (tab.ariaCurrent = tab.value === state.view));
         for (const part of document.querySelectorAll('[data-views]'))
             part.hidden = !part.dataset.views.includes(state.view);
@@ -33,7 +35,7 @@ async function start() {
         textContent: session.authenticated ? 'Log out' : 'Log in',
         onclick: () => (!session.authenticated ? login() : send('DELETE', 'session').finally(() => location.reload())),
     });
-    await Promise.all(['world', 'builder', 'live', 'operations'].map((view) => import(`./${view}.js`)));
+    await Promise.all(['now', 'world', 'builder', 'live', 'operations'].map((view) => import(`./${view}.js`)));
     nav.hidden = false;
 }
 

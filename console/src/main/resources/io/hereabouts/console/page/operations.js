@@ -1,8 +1,9 @@
 // The view Operations: edges, routers and clients.
 
 import { get, latest, poll, send, session } from './api.js';
-import { $, clock, closer, figures, fill, h, number, pairs } from './dom.js';
+import { $, closer, figures, fill, h, number, pairs } from './dom.js';
 import { state, watch } from './state.js';
+import { clock } from './time.js';
 import { whyNotForm } from './why.js';
 
 const PAGE = 25;

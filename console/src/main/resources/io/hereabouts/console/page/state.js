@@ -3,7 +3,8 @@
 import { parseForeign } from './dom.js';
 
 const DEFAULTS = {
-    view: 'world',
+    view: 'now',
+    entity: '',
     map: '',
     hide: '',
     json: '{}',
@@ -11,8 +12,16 @@ const DEFAULTS = {
     topic: '#',
     qos: '1',
     field: '',
+    labels: '1',
     live: '',
 };
+
+/** A change of one of these keys is a step in the browser's history, which Back undoes. */
+const STEPS = ['view', 'entity'];
+
+/** The keys that describe the subscription. */
+const SUBSCRIPTION = ['topic', 'qos', 'json', 'location'];
+
 const listeners = [];
 let saving;
 
@@ -23,14 +32,26 @@ const read = () => ({ ...DEFAULTS, ...Object.fromEntries(new URLSearchParams(loc
 export const state = read();
 
 export function update(changes) {
+    const isStep = STEPS.some((key) => key in changes && changes[key] !== state[key]);
+    if (isStep) {
+        save();
+        history.pushState(null, '');
+    }
+    replace(changes);
+}
+
+/** As `update`, but never adds a step to the browser's history. */
+export function replace(changes) {
     const changed = Object.keys(changes).filter((key) => state[key] !== changes[key]);
     Object.assign(state, changes);
     // browsers limit how often the history may change
-    saving ??= setTimeout(save, 300);
+    if (changed.some((key) => STEPS.includes(key))) save();
+    else saving ??= setTimeout(save, 300);
     listeners.filter(({ keys }) => keys.some((key) => changed.includes(key))).forEach(({ listener }) => listener());
 }
 
 function save() {
+    clearTimeout(saving);
     saving = null;
     const linked = Object.entries(state).filter(([key, value]) => key !== 'live' && value !== DEFAULTS[key]);
     history.replaceState(null, '', `#${new URLSearchParams(linked)}`);
@@ -42,7 +63,11 @@ export function watch(keys, listener) {
     listener();
 }
 
-addEventListener('hashchange', () => update(read()));
+// Back and Forward leave a running subscription alone, unless they lead to a different one.
+addEventListener('popstate', () => {
+    const linked = read();
+    replace({ ...linked, live: SUBSCRIPTION.every((key) => linked[key] === state[key]) ? state.live : '' });
+});
 
 /** The subscription that is being built: its user properties, with the neighborhood as an object. */
 export function subscription() {

@@ -1,35 +1,47 @@
-// Draws what has published: entities light up, vehicles move and leave trails. It paints a canvas of its own, since a
+// Draws what has published: sensors light up, vehicles move and leave trails. It paints a canvas of its own, since a
 // vector layer would index and style thousands of features anew for each frame.
 
-import { h } from './dom.js';
+import { $, fill, h, number } from './dom.js';
 import { map } from './map.js';
+import { numberOf, readingsOf } from './readings.js';
+import { state, update, watch } from './state.js';
 import { colour } from './styles.js';
+import { age, now } from './time.js';
 
 /** From low to high, with rising lightness. */
-export const RAMP = ['#5b3fc4', '#4560d2', '#2a82d0', '#14a0bc', '#1fb799', '#62c765', '#aed03c', '#f2c822'];
+const RAMP = ['#5b3fc4', '#4560d2', '#2a82d0', '#14a0bc', '#1fb799', '#62c765', '#aed03c', '#f2c822'];
+
+export const MOVE_MILLIS = 1000;
 
 const MAX_THINGS = 20_000;
+const MAX_FIELDS = 100;
+const MAX_LABELS = 120;
 const TRAIL = 8;
-const ANIMATION_MILLIS = 900;
 
-/** With more in sight, they are drawn smaller and only when they change. */
+/** With more in sight, things are drawn smaller and only when they change. */
 const CROWD = 600;
 
-/** By id, in the order of their last messages. */
-export const things = new Map();
+/** A label shows the age of a thing from this age on. */
+const OLD_MILLIS = 60_000;
+
+/** The things of each view by id, in the order of their last changes. */
+export const things = { now: new Map(), live: new Map() };
 
 const canvas = h('canvas.things');
 const context = canvas.getContext('2d');
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
+const fields = new Set();
 let frame;
 let scheduled;
-let colourOf = () => colour('accent');
+let range = null;
+
+const shown = () => [...(things[state.view]?.values() ?? [])];
 
 map.addLayer(
     new ol.layer.Layer({
         zIndex: 3,
-        render({ size, pixelRatio, coordinateToPixelTransform }) {
-            frame = { size, pixelRatio, transform: coordinateToPixelTransform };
+        render({ size, pixelRatio, coordinateToPixelTransform, viewState }) {
+            frame = { size, pixelRatio, transform: coordinateToPixelTransform, resolution: viewState.resolution };
             paint();
             return canvas;
         },
@@ -41,52 +53,59 @@ function toPixel([x, y]) {
     return [x * scaleX + left, y * scaleY + top];
 }
 
-const progress = (thing, now) => Math.min(1, (now - thing.at) / ANIMATION_MILLIS);
+const progress = (thing) => Math.min(1, (performance.now() - thing.changed) / MOVE_MILLIS);
 const between = ({ from, to }, part) => from.map((start, axis) => start + (to[axis] - start) * part);
 
-export function place(updates) {
-    const at = performance.now();
-    for (const { id, lon, lat, moving, values } of updates) {
-        const before = things.get(id);
-        const to = ol.proj.fromLonLat([lon, lat]);
-        const from = before ? between(before, progress(before, at)) : to;
-        // a sensor may send its location too; a vehicle is what has moved
-        const [east, north] = before ? [to[0] - before.to[0], to[1] - before.to[1]] : [];
-        const heading = east || north ? Math.atan2(-north, east) : before?.heading;
-        things.delete(id);
-        things.set(id, {
-            id,
-            moving,
-            values,
-            at,
-            from,
-            to,
-            heading,
-            trail: heading != null ? [...before.trail.slice(1 - TRAIL), from] : [],
-        });
+/**
+ * Adds a thing to the things of a view, or updates it. `time` is its newest event time in milliseconds, `isVehicle`
+ * says that its position is a fix, and `count` is the number of entities that share its marker.
+ */
+export function place(all, { id, position, time, isVehicle, name, isSilent = false, count = 1 }) {
+    const before = all.get(id);
+    const to = ol.proj.fromLonLat(position);
+    const [east, north] = before ? [to[0] - before.to[0], to[1] - before.to[1]] : [];
+    const thing = { changed: -Infinity, from: to, trail: [], ...before, id, to, time, isVehicle, name, isSilent, count };
+    if (before && (east || north || time !== before.time)) {
+        thing.from = between(before, progress(before));
+        thing.changed = performance.now();
+        thing.trail = [...before.trail.slice(1 - TRAIL), thing.from];
+        if (isVehicle && (east || north)) thing.heading = Math.atan2(-north, east);
     }
-    for (const oldest of things.keys()) {
-        if (things.size <= MAX_THINGS) break;
-        things.delete(oldest);
-    }
+    all.delete(id);
+    all.set(id, thing);
+    if (all.size > MAX_THINGS) all.delete(all.keys().next().value);
+    for (const { numbers } of readingsOf(id).values())
+        for (const field of numbers.keys()) if (fields.size < MAX_FIELDS) fields.add(field);
 }
 
-/** Paints them, coloured by a payload field; returns its range, if any has it. */
-export function colourBy(field) {
-    const values = [...things.values()].map((thing) => Number(thing.values[field])).filter(Number.isFinite);
-    const [min, max] = [Math.min(...values), Math.max(...values)];
-    colourOf = (thing) =>
-        RAMP[Math.round(((thing.values[field] - min) / (max - min || 1)) * (RAMP.length - 1))] ??
-        colour(field ? 'text' : 'accent');
+/** Paints the things and their legend anew. */
+export function repaint() {
+    const names = [...new Set(['', state.field, ...fields])].sort();
+    if (String(names) !== String([...$('field').options].map(({ value }) => value)))
+        fill(
+            $('field'),
+            names.map((value) => h('option', { value }, value || 'nothing')),
+        );
+    if ($('field').value !== state.field) $('field').value = state.field;
+    const all = shown();
+    all.forEach((thing) => (thing.value = thing.count > 1 ? undefined : numberOf(thing.id, state.field)));
+    const values = all.map(({ value }) => value).filter(Number.isFinite);
+    range = values.length ? [Math.min(...values), Math.max(...values)] : null;
+    $('legend').hidden = !range;
+    range?.forEach((value, end) => fill($('legend').children[2 * end], number(value)));
     schedule();
-    return values.length ? [min, max] : null;
 }
 
+/** The thing that is nearest to a pixel, if it is near enough to be meant by a click. */
 export function thingAt([x, y]) {
-    const distance = ([left, top]) => Math.hypot(left - x, top - y);
-    return [...things.values()].findLast(
-        (thing) => distance(toPixel(between(thing, progress(thing, performance.now())))) < 9,
-    );
+    let nearest;
+    let least = matchMedia('(pointer: coarse)').matches ? 20 : 11;
+    for (const thing of shown()) {
+        const [left, top] = toPixel(between(thing, progress(thing)));
+        const distance = Math.hypot(left - x, top - y) - (thing.isVehicle ? 2 : 0);
+        if (distance <= least) [nearest, least] = [thing, distance];
+    }
+    return nearest;
 }
 
 function schedule() {
@@ -96,31 +115,94 @@ function schedule() {
     });
 }
 
+function colourOf({ value, isVehicle }) {
+    if (!range) return colour(isVehicle ? 'vehicle' : 'accent');
+    const [min, max] = range;
+    return RAMP[Math.round(((value - min) / (max - min || 1)) * (RAMP.length - 1))] ?? colour('muted');
+}
+
+/** Things of a higher rank are painted above the others, and are the first to get a label. */
+const rank = ({ id, isSilent, isVehicle }) => (id === state.entity ? 3 : isSilent ? 2 : Number(isVehicle));
+
 function paint() {
     const { size, pixelRatio } = frame;
-    const now = performance.now();
     [canvas.width, canvas.height] = size.map((length) => length * pixelRatio);
     context.scale(pixelRatio, pixelRatio);
-    const visible = [...things.values()].filter((thing) =>
-        toPixel(thing.to).every((at, axis) => at > -50 && at < size[axis] + 50),
-    );
-    const crowded = visible.length > CROWD;
-    for (const thing of visible) {
-        const part = crowded || calm.matches ? 1 : progress(thing, now);
+    const visible = shown()
+        .filter((thing) => toPixel(thing.to).every((at, axis) => at > -50 && at < size[axis] + 50))
+        .sort((a, b) => rank(a) - rank(b));
+    const isCrowded = visible.length > CROWD;
+    const markers = visible.map((thing) => {
+        const part = isCrowded || calm.matches ? 1 : progress(thing);
         const [x, y] = toPixel(between(thing, part));
-        context.fillStyle = context.strokeStyle = colourOf(thing);
-        const isVehicle = thing.heading != null;
-        if (isVehicle) trail(thing.trail.slice(crowded ? -3 : 0), x, y, crowded ? 1 : 4);
-        else if (part < 1) disc(x, y, 6 + 12 * part, 0.5 * (1 - part));
-        if (isVehicle && !crowded) arrow(x, y, thing.heading);
-        else disc(x, y, crowded ? 2.5 : 5.5, 1);
-        if (!crowded) Object.assign(context, { strokeStyle: colour('surface'), lineWidth: 1.2 }).stroke();
         if (part < 1) schedule();
+        paintMarker(thing, x, y, part, isCrowded);
+        return { thing, x, y };
+    });
+    if (state.labels) paintLabels(markers, isCrowded);
+}
+
+function paintMarker(thing, x, y, part, isCrowded) {
+    const { id, count, heading, isSilent, isVehicle } = thing;
+    context.fillStyle = context.strokeStyle = colourOf(thing);
+    if (id === state.entity) disc(x, y, 18, 0.25);
+    if (count > 1) disc(x, y, 4 + 1.6 * Math.log2(count), 0.25);
+    else if (heading != null) trail(thing.trail.slice(isCrowded ? -3 : 0), x, y, isCrowded ? 1 : 3);
+    else if (part < 1) disc(x, y, 5 + 10 * part, 0.4 * (1 - part));
+
+    if (isSilent) {
+        context.fillStyle = colour('surface');
+        disc(x, y, isCrowded ? 3.5 : 5.5, 1);
+        Object.assign(context, { strokeStyle: colour('bad'), lineWidth: isCrowded ? 2 : 3 }).stroke();
+    } else if (isCrowded) {
+        disc(x, y, 2.5, 1);
+    } else {
+        if (heading != null && count === 1) arrow(x, y, heading);
+        else disc(x, y, isVehicle ? 6 : 4.5, 1);
+        Object.assign(context, { strokeStyle: colour('surface'), lineWidth: 1.5, lineJoin: 'round' }).stroke();
+    }
+}
+
+function labelOf({ id, name, time, value, isSilent, count }) {
+    if (count > 1) return number(count);
+    const title = name ?? id;
+    return [
+        title.length > 32 ? `${title.slice(0, 31)}…` : title,
+        value != null && number(value),
+        isSilent ? `silent, ${age(time)}` : now() - time > OLD_MILLIS && age(time),
+    ]
+        .filter(Boolean)
+        .join(' · ');
+}
+
+/** Leaves out a label that would cover another label or a marker. Sensors get labels only when the map is close. */
+function paintLabels(markers, isCrowded) {
+    const least = isCrowded ? 3 : frame.resolution < 2.5 || markers.length <= 30 ? 0 : 1;
+    const wanted = markers
+        .filter(({ thing }) => rank(thing) >= least || (thing.count > 1 && !isCrowded))
+        .sort((a, b) => rank(b.thing) - rank(a.thing) || (a.thing.id < b.thing.id ? -1 : 1));
+    const taken = wanted.map(({ x, y }) => [x - 5, y - 5, x + 5, y + 5]);
+    Object.assign(context, { font: '600 11px Inter, system-ui, sans-serif', textBaseline: 'middle' });
+    for (const { thing, x, y } of wanted) {
+        const text = labelOf(thing);
+        const width = context.measureText(text).width + 10;
+        const boxes = [x + 13, x - 13 - width].map((left) => [left, y - 9, left + width, y + 9]);
+        const isFree = (box) =>
+            box[0] >= 0 && box[2] <= frame.size[0] && !taken.some((other) => ol.extent.intersects(box, other));
+        const box = boxes.find(isFree) ?? (thing.id === state.entity && boxes[0]);
+        if (!box) continue;
+        const [left] = box;
+        Object.assign(context, { globalAlpha: 0.92, fillStyle: colour('surface') }).beginPath();
+        context.roundRect(left, y - 9, width, 18, 5);
+        context.fill();
+        Object.assign(context, { globalAlpha: 1, fillStyle: colour(thing.isSilent ? 'bad' : 'text') });
+        context.fillText(text, left + 5, y + 0.5);
+        if (taken.push(box) === wanted.length + MAX_LABELS) return;
     }
 }
 
 function trail(points, x, y, lineWidth) {
-    Object.assign(context, { globalAlpha: 0.5, lineWidth, lineJoin: 'round' }).beginPath();
+    Object.assign(context, { globalAlpha: 0.35, lineWidth, lineJoin: 'round', lineCap: 'round' }).beginPath();
     points.forEach((point) => context.lineTo(...toPixel(point)));
     context.lineTo(x, y);
     context.stroke();
@@ -131,10 +213,10 @@ function arrow(x, y, heading) {
         context.lineTo(x + length * Math.cos(heading + angle), y + length * Math.sin(heading + angle));
     context.globalAlpha = 1;
     context.beginPath();
-    corner(0, 12);
-    corner(2.4, 11);
+    corner(0, 11);
+    corner(2.4, 10);
     corner(Math.PI, 4);
-    corner(-2.4, 11);
+    corner(-2.4, 10);
     context.closePath();
     context.fill();
 }
@@ -145,3 +227,11 @@ function disc(x, y, radius, alpha) {
     context.arc(x, y, radius, 0, 2 * Math.PI);
     context.fill();
 }
+
+$('field').onchange = () => update({ field: $('field').value });
+$('labels').onchange = () => update({ labels: $('labels').checked ? '1' : '' });
+$('legend').children[1].style.background = `linear-gradient(to right, ${RAMP})`;
+watch(['view', 'field', 'labels', 'entity'], () => {
+    $('labels').checked = state.labels !== '';
+    repaint();
+});

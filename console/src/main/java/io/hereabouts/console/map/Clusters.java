@@ -1,4 +1,4 @@
-package io.hereabouts.console;
+package io.hereabouts.console.map;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.locationtech.jts.geom.Envelope;
  * between two. The centres of the entities are sorted into a grid, and occupied cells that touch form a cluster. O(n).
  * No state.
  */
-final class Clusters {
+public final class Clusters {
 
     /** About 28 km from south to north. Entities that are nearer than a cell are always in one cluster. */
     private static final double CELL_DEGREES = 0.25;
@@ -32,7 +32,7 @@ final class Clusters {
      * @param bbox contains all entities of the cluster
      * @param core leaves out the outermost 2 % of them on each side, such as a long river or a national border
      */
-    record Cluster(int entities, List<Double> bbox, List<Double> core) {}
+    public record Cluster(int entities, List<Double> bbox, List<Double> core) {}
 
     private record Cell(int column, int row) {}
 
@@ -43,7 +43,7 @@ final class Clusters {
      *
      * @param boxes the bounding boxes of the entities, in degrees
      */
-    static List<Cluster> of(List<Envelope> boxes) {
+    public static List<Cluster> of(List<Envelope> boxes) {
         Map<Cell, List<Envelope>> unvisited = new HashMap<>();
         for (Envelope box : boxes) {
             Coordinate centre = box.centre();

@@ -1,0 +1,24 @@
+package io.hereabouts.console.map;
+
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.Point;
+import org.locationtech.jts.linearref.LengthIndexedLine;
+
+/** Chooses the point at which the map marks an entity. Stateless. */
+public final class MarkerPoint {
+
+    private MarkerPoint() {}
+
+    /**
+     * Returns the middle of a line, or a point inside any other geometry. The interior point of a line would be a
+     * vertex, which the line often shares with other lines.
+     *
+     * @param geometry must not be empty
+     */
+    public static Point of(Geometry geometry) {
+        return geometry.getDimension() == 1
+                ? geometry.getFactory()
+                        .createPoint(new LengthIndexedLine(geometry).extractPoint(geometry.getLength() / 2))
+                : geometry.getInteriorPoint();
+    }
+}

@@ -1,0 +1,72 @@
+package io.hereabouts.console.state;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.locationtech.jts.geom.Coordinate;
+
+/**
+ * Chooses the markers for one view of the map. Each entity has its own marker while there are at most {@link #MAX}.
+ * Beyond that, the entities in one cell of a grid share a marker, so the size of an answer does not depend on the
+ * number of entities. Stateless.
+ */
+final class Markers {
+
+    static final int MAX = 2_000;
+
+    /** Web Mercator ends at this latitude. */
+    private static final double MAX_LATITUDE = 85.06;
+
+    /** The smallest cell is about 2 cm wide. Entities at the same point always share a cell. */
+    private static final double MIN_CELL_DEGREES = 0x1p-22;
+
+    /**
+     * @param entity the entity that represents the marker: the first one that is silent, or else the first one
+     * @param count the number of entities that share the marker
+     */
+    record Marker(StateRow entity, int count) {
+
+        private Marker merge(Marker later) {
+            boolean isReplaced = entity.silent().isEmpty() && !later.entity.silent().isEmpty();
+            return new Marker(isReplaced ? later.entity : entity, count + later.count);
+        }
+    }
+
+    private record Cell(long column, long row) {}
+
+    private Markers() {}
+
+    /** @param entities those whose centres are in the viewport, in a stable order */
+    static List<Marker> of(List<StateRow> entities, Viewport viewport) {
+        if (entities.size() <= MAX) {
+            return entities.stream().map(entity -> new Marker(entity, 1)).toList();
+        }
+        double size = cellDegrees(viewport);
+        Map<Cell, Marker> cells = new LinkedHashMap<>();
+        for (StateRow entity : entities) {
+            Coordinate at = entity.centre();
+            cells.merge(
+                    new Cell((long) Math.floor(at.x / size), (long) Math.floor(mercator(at.y) / size)),
+                    new Marker(entity, 1),
+                    Marker::merge);
+        }
+        return new ArrayList<>(cells.values());
+    }
+
+    /** The size is a power of two, so that the cells stay the same while the user pans the map. */
+    private static double cellDegrees(Viewport viewport) {
+        double height = mercator(viewport.north()) - mercator(viewport.south());
+        double size = MIN_CELL_DEGREES;
+        while ((viewport.width() / size + 3) * (height / size + 2) > MAX) {
+            size *= 2;
+        }
+        return size;
+    }
+
+    /** Stretches a latitude as the map does, so that cells are square on the screen. */
+    private static double mercator(double latitude) {
+        double radians = Math.toRadians(Math.max(-MAX_LATITUDE, Math.min(MAX_LATITUDE, latitude)));
+        return Math.toDegrees(Math.log(Math.tan(Math.PI / 4 + radians / 2)));
+    }
+}

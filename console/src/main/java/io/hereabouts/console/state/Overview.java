@@ -1,0 +1,131 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.console.map.Clusters;
+import io.hereabouts.console.map.MarkerPoint;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.model.entity.PhysicalEntity;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request for what the console's first view shows: counts, the beginning of the list of entities, and the markers on
+ * the map. The answer takes one scan of the table, and its size is bounded however many entities there are.
+ *
+ * @param search tests the id of an entity, followed by a space and the entity's name if it has one
+ * @param onlySilent whether entities that are not silent are left out
+ * @param viewport the part of the map to mark; null to get the box of the densest place instead of markers
+ * @param limit the most entities in the list
+ * @param hasNames whether the user may see and search the names that entities have in the world model
+ */
+public record Overview(
+        Predicate<String> search,
+        boolean onlySilent,
+        @Nullable Viewport viewport,
+        int limit,
+        boolean hasNames) {
+
+    /** Once the list or the markers have so many bytes of payloads, their further entities have none. */
+    private static final int MAX_PAYLOAD_BYTES = 1 << 20;
+
+    /** Vehicles come before fixed sensors, and {@code bus/2} comes before {@code bus/10}. */
+    private static final Comparator<StateRow> LIST_ORDER = Comparator.<StateRow, Boolean>comparing(row -> !row.hasFix())
+            .thenComparing(StateRow::id, Overview::compareWithNumbers);
+
+    ObjectNode answer(StateTable table) {
+        TreeSet<StateRow> listed = new TreeSet<>(LIST_ORDER);
+        List<StateRow> visible = new ArrayList<>();
+        int entities = 0;
+        int silent = 0;
+        int matches = 0;
+        for (StateRow row : table.byId().values()) {
+            entities++;
+            silent += row.silent().isEmpty() ? 0 : 1;
+            if (!matches(row)) {
+                continue;
+            }
+            matches++;
+            if (listed.size() < limit || (limit > 0 && LIST_ORDER.compare(row, listed.last()) < 0)) {
+                listed.add(row);
+            }
+            if (listed.size() > limit) {
+                listed.pollLast();
+            }
+            if (row.hasPlace() && (viewport == null || viewport.contains(row.centre()))) {
+                visible.add(row);
+            }
+        }
+        ObjectNode answer = JsonNodeFactory.instance
+                .objectNode()
+                .put("entities", entities)
+                .put("silent", silent)
+                .put("matches", matches);
+        write(listed.stream().map(row -> new Markers.Marker(row, 1)).toList(), answer.putArray("list"));
+        write(viewport == null ? List.of() : Markers.of(visible, viewport), answer.putArray("markers"));
+        if (viewport == null) {
+            answer.putPOJO("densest", densest(visible));
+        }
+        return answer;
+    }
+
+    private static @Nullable List<Double> densest(List<StateRow> rows) {
+        return Clusters.of(rows.stream().map(StateRow::box).toList()).stream()
+                .findFirst()
+                .map(Clusters.Cluster::core)
+                .orElse(null);
+    }
+
+    private boolean matches(StateRow row) {
+        if (onlySilent && row.silent().isEmpty()) {
+            return false;
+        }
+        String name = name(row);
+        return search.test(name == null ? row.id() : row.id() + " " + name);
+    }
+
+    private @Nullable String name(StateRow row) {
+        PhysicalEntity physical = row.physical();
+        return physical == null || !hasNames ? null : physical.properties().displayName().orElse(null);
+    }
+
+    private void write(List<Markers.Marker> markers, ArrayNode features) {
+        long bytes = 0;
+        for (Markers.Marker marker : markers) {
+            StateRow row = marker.entity();
+            // The payloads of one entity say nothing about the others that share its marker.
+            boolean hasPayloads = marker.count() == 1 && bytes <= MAX_PAYLOAD_BYTES;
+            bytes += hasPayloads ? row.payloads().bytes() : 0;
+            ObjectNode feature = hasPayloads
+                    ? StateFeatures.of(row, OptionalDouble.empty())
+                    : StateFeatures.withoutPayloads(row, OptionalDouble.empty());
+            feature.putPOJO("geometry", row.hasPlace() ? MarkerPoint.of(row.geometry()) : null);
+            feature.withObjectProperty("properties").put("name", name(row)).put("count", marker.count());
+            features.add(feature);
+        }
+    }
+
+    /** Compares by characters, except that a longer run of digits is greater than a shorter run at the same place. */
+    private static int compareWithNumbers(String left, String right) {
+        int index = 0;
+        while (index < left.length() && index < right.length() && left.charAt(index) == right.charAt(index)) {
+            index++;
+        }
+        int digits = Integer.compare(digitsFrom(left, index), digitsFrom(right, index));
+        return digits != 0 ? digits : left.compareTo(right);
+    }
+
+    private static int digitsFrom(String text, int begin) {
+        int end = begin;
+        while (end < text.length() && Character.isDigit(text.charAt(end))) {
+            end++;
+        }
+        return end - begin;
+    }
+}

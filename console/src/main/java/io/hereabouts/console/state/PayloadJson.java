@@ -1,0 +1,75 @@
+package io.hereabouts.console.state;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.schemas.avro.StatePayload;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the last payload on a topic name as JSON. The OpenAPI document describes it as {@code Payload}. Stateless. */
+public final class PayloadJson {
+
+    /** A payload that is nested more deeply counts as text, because the JSON parsers of clients have limits too. */
+    private static final int MAX_DEPTH = 64;
+
+    private static final JsonFactory PAYLOADS = JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+            // Devices choose the field names, so Jackson must not keep them in its shared table.
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
+    private PayloadJson() {}
+
+    /** Returns an object with {@code topic}, {@code time}, {@code encoding} and {@code payload}. */
+    public static ObjectNode of(StatePayload last) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("topic", last.getTopic())
+                .put("time", Timestamps.format(last.getTime()));
+        ByteBuffer bytes = last.getPayload();
+        if (bytes == null) {
+            return json.put("encoding", "omitted").putNull("payload");
+        }
+        String text = text(bytes);
+        if (text == null) {
+            ByteBuffer base64 = Base64.getEncoder().encode(bytes);
+            return json.put("encoding", "base64")
+                    .put("payload", StandardCharsets.US_ASCII.decode(base64).toString());
+        }
+        // JSON is copied as it is, so that numbers keep their digits.
+        return isJson(text)
+                ? json.put("encoding", "json").putRawValue("payload", new RawValue(text))
+                : json.put("encoding", "text").put("payload", text);
+    }
+
+    /** Returns null if the bytes are not UTF-8, or have control characters other than white space. */
+    private static @Nullable String text(ByteBuffer bytes) {
+        try {
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(bytes.duplicate())
+                    .toString();
+            return text.chars().anyMatch(c -> c < ' ' && !Character.isWhitespace(c)) ? null : text;
+        } catch (CharacterCodingException e) {
+            return null;
+        }
+    }
+
+    private static boolean isJson(String text) {
+        try (JsonParser parser = PAYLOADS.createParser(text)) {
+            return parser.nextToken() != null && parser.skipChildren().nextToken() == null;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

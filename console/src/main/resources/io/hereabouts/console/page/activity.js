@@ -1,0 +1,146 @@
+// The parts of an entity's card that change by themselves: when and where it was heard, its readings with a chart,
+// who is inside it, and its events.
+
+import { get, session } from './api.js';
+import { chart, drawChart } from './chart.js';
+import { h, number, patch } from './dom.js';
+import { eventRow } from './events.js';
+import { readingsOf, record } from './readings.js';
+import { state } from './state.js';
+import { age, clock, moment } from './time.js';
+
+const MAX_INSIDE = 50;
+const MAX_EVENTS = 5;
+
+/** The latest state of an entity, or null. A search finds it without the 404 that a browser would log as an error. */
+export async function stateOf(id) {
+    if (!session.permissions.readState) return null;
+    const [first] = (await get('state', { prefix: id, limit: 1 })).features;
+    if (first?.id !== id) return null;
+    record(id, first.properties.payloads ?? [], first.properties.lastHeard);
+    return first;
+}
+
+/**
+ * The entities in a site. The tracker knows since when, if the site is in a collection. For any other area, the
+ * answer has the entities that are there now.
+ */
+async function occupantsOf({ id, geometry }) {
+    const tracked = await get('state', { inside: id, limit: MAX_INSIDE });
+    if (tracked.features.length || !geometry?.type.endsWith('Polygon')) return tracked;
+    return get('state', { within: `ENTITY (${id})`, limit: MAX_INSIDE });
+}
+
+function status(latest, open) {
+    if (!latest) return [];
+    const { lastHeard, fixTime, accuracy, silent, geofences } = latest.properties;
+    const line = (name, ...value) => [h('dt', name), h('dd', value)];
+    return [
+        silent.length > 0 && h('p.error', `Silent for ${age(lastHeard)}, by the rule ${silent.join(', ')}.`),
+        h(
+            'dl.pairs',
+            line('Last heard', moment(lastHeard)),
+            fixTime && line('Last fix', moment(fixTime), accuracy && `, ±${number(accuracy)} m`),
+            geofences
+                .slice(0, MAX_INSIDE)
+                .map(({ geofence, since }) =>
+                    line('Inside', h('button.link', { onclick: () => open(geofence) }, geofence), ` since ${clock(since)}`),
+                ),
+        ),
+    ];
+}
+
+function occupants(site, answer, open) {
+    const inside = answer?.features.filter(({ id }) => id !== site.id) ?? [];
+    if (!inside.length) return answer && site.geometry?.type.endsWith('Polygon') && h('p.hint', 'Nobody is inside.');
+    const row = ({ id, properties }) => {
+        const since = properties.geofences.find(({ geofence }) => geofence === site.id)?.since;
+        return h('button.item', { onclick: () => open(id) }, id, since && h('span.hint', `since ${moment(since)}`));
+    };
+    return [h('h3', `Inside: ${inside.length}${answer.next ? ' and more' : ''}`), h('div.list', inside.map(row))];
+}
+
+/** The field to chart until the user chooses one: that of "Colour by", or else the first that has varied. */
+function firstChoice(readings) {
+    const all = [...readings].flatMap(([topic, { numbers, samples }]) =>
+        [...numbers].map(([field, value]) => {
+            const hasVaried = samples.some((sample) => sample.numbers.get(field) !== value);
+            return { topic, field, hasVaried };
+        }),
+    );
+    return all.find(({ field }) => field === state.field) ?? all.find(({ hasVaried }) => hasVaried) ?? all[0];
+}
+
+/**
+ * Returns `{element, refresh}` for the entity with this id. `refresh` asks the server, updates the element, and
+ * returns the entity's latest state, if it has any.
+ *
+ * `site` is the entity's Feature in the world model, or null. `open` shows the card of another id.
+ */
+export function activity(id, site, open) {
+    const [top, topics, caption, bottom] = [h('div.stack'), h('div.stack'), h('p.hint'), h('div.stack')];
+    const figure = h('div', { hidden: true }, caption, chart);
+    let chosen;
+
+    function renderReadings() {
+        const readings = readingsOf(id);
+        const charted = readings.get(chosen?.topic)?.numbers.has(chosen.field) ? chosen : firstChoice(readings);
+        const name = (topic, field, isNumber) => {
+            const onclick = () => {
+                chosen = { topic, field };
+                renderReadings();
+            };
+            const ariaCurrent = topic === charted?.topic && field === charted.field;
+            return isNumber ? h('button.link', { onclick, ariaCurrent, title: `Chart ${field}` }, field) : field;
+        };
+        const section = (topic) => {
+            const { time, fields, numbers } = readings.get(topic);
+            return h(
+                'section.reading',
+                h('div', h('h3', topic), h('time.hint', moment(time))),
+                h(
+                    'dl.pairs',
+                    fields.map(([field, value]) => [h('dt', name(topic, field, numbers.has(field))), h('dd', `${value}`)]),
+                ),
+            );
+        };
+        patch(topics, [...readings.keys()].sort().map(section));
+        figure.hidden = !charted;
+        if (!charted || !element.contains(chart)) return;
+        patch(caption, `${charted.field} since this page opened`);
+        drawChart(charted.field, readings.get(charted.topic).samples);
+    }
+
+    async function refresh() {
+        const mayRead = session.permissions.readState;
+        try {
+            const [latest, inside, recent] = await Promise.all([
+                stateOf(id),
+                mayRead && site ? occupantsOf(site) : null,
+                mayRead ? get('events', { entity: id, limit: MAX_EVENTS }) : null,
+            ]);
+            const other = ({ entity, geofence }) => (entity === id ? (geofence ?? id) : entity);
+            patch(top, status(latest, open));
+            patch(
+                bottom,
+                occupants(site, inside, open),
+                recent?.events.length > 0 && [
+                    h('h3', 'Recent events'),
+                    h(
+                        'div.list',
+                        recent.events.map((event) => eventRow(event, () => open(other(event)))),
+                    ),
+                ],
+            );
+            return latest;
+        } catch (error) {
+            patch(top, h('p.warning', `This card is not up to date. ${error.message}`));
+            return null;
+        } finally {
+            renderReadings();
+        }
+    }
+
+    const element = h('div.stack.activity', top, topics, figure, bottom);
+    return { element, refresh };
+}

@@ -1,0 +1,50 @@
+// A small chart of one payload field over event time, drawn by uPlot.
+
+import { h, number } from './dom.js';
+import { colour, scheme } from './styles.js';
+import uPlot from './uplot/uplot.js';
+
+const HEIGHT = 110;
+const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+
+/** The one chart of the page; the card shows it. */
+export const chart = h('div.chart', { role: 'img' });
+
+const axis = (options) => ({
+    stroke: () => colour('muted'),
+    font: '10px Inter, system-ui, sans-serif',
+    grid: { stroke: () => colour('line'), width: 1 },
+    ticks: { show: false },
+    ...options,
+});
+
+const plot = new uPlot(
+    {
+        width: 280,
+        height: HEIGHT,
+        ms: 1,
+        padding: [8, 20, 0, 0],
+        legend: { show: false },
+        cursor: { show: false },
+        // uPlot would widen the range of a single sample to years
+        scales: { x: { range: (_, min, max) => [Math.min(min, max - 10_000), max] } },
+        axes: [
+            axis({ size: 20, space: 70, values: (_, ticks) => ticks.map(TIME.format) }),
+            axis({ size: 44, space: 24, values: (_, ticks) => ticks.map(number) }),
+        ],
+        series: [{}, { stroke: () => colour('accent'), width: 2, points: { size: 4, fill: () => colour('accent') } }],
+    },
+    [[], []],
+    chart,
+);
+
+new ResizeObserver(() => chart.clientWidth && plot.setSize({ width: chart.clientWidth, height: HEIGHT })).observe(chart);
+scheme.addEventListener('change', () => plot.redraw());
+
+/** Draws one field of the samples of a reading. */
+export function drawChart(field, samples) {
+    const known = samples.filter(({ numbers }) => numbers.has(field));
+    const values = known.map(({ numbers }) => numbers.get(field));
+    chart.ariaLabel = `Chart of ${field}. The last values are ${values.slice(-10).map(number).join(', ')}.`;
+    plot.setData([known.map(({ time }) => time), values]);
+}

@@ -1,0 +1,162 @@
+// The view Now: the tracker's latest state as a list and on the map, and the tracker's recent events. The server
+// searches and thins out the state, so the page does the same work for a million entities as for two thousand.
+
+import { get, poll, session } from './api.js';
+import { $, count, fill, h, number, patch } from './dom.js';
+import { eventRow } from './events.js';
+import { inspect } from './inspector.js';
+import { fit, map } from './map.js';
+import { fieldsOf, record } from './readings.js';
+import { state, watch } from './state.js';
+import { MOVE_MILLIS, place, repaint, things } from './things.js';
+import { age, clock } from './time.js';
+
+const PAGE = 100;
+const MAX_LISTED = 1000;
+
+/** A lag of up to this many records, or of five for each entity, is normal and gets no warning. */
+const MAX_LAG = 1000;
+
+let limit = PAGE;
+
+/**
+ * The map shows the place with the most entities, and does so again whenever their number has doubled, as when a replay
+ * begins. That ends when a link or the user has chosen a place.
+ */
+let mayFit = !state.map && !state.entity;
+let fitted = 0;
+let total = 1;
+
+/** The time of an entity is that of its newest fix or payload, which a replay can date years back. */
+function timeOf({ fixTime, payloads, lastHeard }) {
+    const times = [fixTime, ...(payloads ?? []).map(({ time }) => time)].filter(Boolean);
+    return Math.max(...(times.length ? times : [lastHeard]).map(Date.parse));
+}
+
+/** The box that the map shows, with a margin so that vehicles drive into sight. */
+function viewport() {
+    const extent = map.getView().calculateExtent(map.getSize().map((pixels) => pixels + 80));
+    const [west, south, east, north] = ol.proj.transformExtent(extent, 'EPSG:3857', 'EPSG:4326');
+    const wrap = (lon) => lon - 360 * Math.round(lon / 360);
+    const box = east - west >= 360 ? [-180, south, 180, north] : [wrap(west), south, wrap(east), north];
+    return box.map((degrees) => degrees.toFixed(6)).join();
+}
+
+function row({ id, properties }) {
+    const { name, fixTime, silent, payloads } = properties;
+    const time = timeOf(properties);
+    const values = (payloads?.length ? fieldsOf(payloads.at(-1)) : []).slice(0, 6);
+    return h(
+        'button.item.thing',
+        { ariaCurrent: id === state.entity, onclick: () => inspect({ id, zoom: true }) },
+        h(`i.dot.${silent.length ? 'silent' : fixTime ? 'vehicle' : 'sensor'}`),
+        h(
+            'span',
+            h('span', h('b', name ?? id), name && h('span.hint', ` ${id}`)),
+            h('span.hint', values.map(([field, value]) => `${field} ${value}`).join(' · ')),
+        ),
+        silent.length > 0 && h('span.badge.bad', 'silent'),
+        h('time.hint', { title: clock(time) }, age(time)),
+    );
+}
+
+const nothingYet = () =>
+    h(
+        'div.empty.stack',
+        h('p', 'No entity has published yet. Vehicles and sensors appear here as soon as one does. Try:'),
+        h('code', `hereabouts pub -t fleet/7 --entity van/7 --location 'POINT (13.41 52.5)' -m '{"speed": 57}'`),
+        session.permissions.writeWorld && h('p', 'To add your own places, drop a CSV or GeoJSON file on this page.'),
+    );
+
+function renderList({ entities, silent, matches, list, behind, warnings }) {
+    const more = () => {
+        limit += PAGE;
+        refresh();
+    };
+    patch($('now-count'), matches < entities && `${number(matches)} of `, count(entities, 'entity', 'entities'));
+    patch($('now-silent-count'), `Only silent (${number(silent)})`);
+    const lag = behind.records > Math.max(MAX_LAG, 5 * entities) && `the state is ${number(behind.records)} records behind`;
+    const notice = [...warnings, lag].filter(Boolean).join('; ');
+    if ($('now-warning').textContent !== notice) $('now-warning').textContent = notice;
+    patch(
+        $('now-list'),
+        list.map(row),
+        entities === 0 ? nothingYet() : matches === 0 && h('p.empty', 'No entity that has published matches.'),
+        matches > list.length &&
+            (limit < MAX_LISTED
+                ? h('button', { onclick: more }, 'Show more')
+                : h('p.empty', `Search to find one of the other ${number(matches - list.length)}.`)),
+    );
+}
+
+function renderMarkers(markers) {
+    const ids = new Set(markers.map(({ id }) => id));
+    [...things.now.keys()].filter((id) => !ids.has(id)).forEach((id) => things.now.delete(id));
+    for (const { id, geometry, properties } of markers) {
+        const { name, count, fixTime, silent } = properties;
+        const [isVehicle, isSilent] = [fixTime != null, silent.length > 0];
+        const time = timeOf(properties);
+        place(things.now, { id, position: geometry.coordinates, time, name, count, isVehicle, isSilent });
+    }
+    repaint();
+}
+
+function renderEvents({ events, warnings }) {
+    // a row must not move away while the user is about to click it
+    if ($('now-events').querySelector('button:hover, button:focus-visible')) return;
+    const hint = $('now-search').value
+        ? 'No recent event matches the search.'
+        : 'None yet. Geofence collections and silence rules in the tracker file cause events.';
+    patch(
+        $('now-events'),
+        warnings.map((warning) => h('p.warning', warning)),
+        events.map((event) => eventRow(event, () => inspect({ id: event.entity, zoom: true }))),
+        events.length === 0 && h('p.hint', hint),
+    );
+}
+
+async function load() {
+    const q = $('now-search').value.trim();
+    const query = { q, limit, silent: $('now-silent').checked };
+    if (mayFit && total > 2 * fitted) {
+        const { densest, entities } = await get('overview', { limit: 0 });
+        if (densest && mayFit) fit(ol.proj.transformExtent(densest, 'EPSG:4326', 'EPSG:3857'));
+        if (densest) fitted = entities;
+    }
+    const [overview, events] = await Promise.all([
+        get('overview', { ...query, bbox: viewport() }),
+        get('events', { q, limit: 30 }),
+    ]);
+    for (const { id, properties } of [...overview.markers, ...overview.list])
+        record(id, properties.payloads ?? [], properties.lastHeard);
+    total = overview.entities;
+    renderList(overview);
+    renderMarkers(overview.markers);
+    renderEvents(events);
+}
+
+const refresh = poll(MOVE_MILLIS, async () => {
+    if (state.view !== 'now' || !session.permissions.readState) return;
+    await load().catch((error) => {
+        fill($('now-warning'), `This list and the map are not up to date. ${error.message}`);
+        repaint();
+    });
+});
+
+function search() {
+    limit = PAGE;
+    refresh();
+}
+
+if (session.permissions.readState) {
+    $('now-search').oninput = $('now-silent').onchange = search;
+    // following a vehicle moves the map all the time, and needs no further requests
+    map.on('moveend', () => map.getView().getAnimating() || refresh());
+    for (const type of ['pointerdown', 'wheel', 'keydown'])
+        $('map').addEventListener(type, () => (mayFit = false), { passive: true });
+    watch(['entity'], () => (mayFit &&= !state.entity));
+    watch(['view', 'entity'], refresh);
+} else {
+    $('now-search').disabled = $('now-silent').disabled = true;
+    fill($('now-list'), h('p.empty', 'To see vehicles and sensors here, ask for the permission read-state.'));
+}

@@ -1,0 +1,95 @@
+package io.hereabouts.console.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class OverviewTest {
+
+    private static final Viewport EARTH = new Viewport(-180, -90, 180, 90);
+
+    private final StateTable table = new StateTable(1 << 20);
+
+    @Test
+    void shouldListVehiclesFirstAndNumbersInTheirOrder() throws Exception {
+        write("air/1", null, List.of());
+        for (String id : List.of("bus/10", "van/1", "bus/9", "bus/100", "bus/2")) {
+            write(id, fix(1, 2), List.of());
+        }
+
+        assertThat(ids(overview("", false, EARTH, 10, true).path("list")))
+                .containsExactly("bus/2", "bus/9", "bus/10", "bus/100", "van/1", "air/1");
+        assertThat(ids(overview("", false, EARTH, 2, true).path("list"))).containsExactly("bus/2", "bus/9");
+    }
+
+    @Test
+    void shouldCountEveryVisibleEntityInBoundedMarkersAndKeepTheSilentInSight() throws Exception {
+        Random random = new Random(1);
+        int inBox = 0;
+        for (int i = 0; i < 10_000; i++) {
+            double lon = 179 + 2 * random.nextDouble();
+            write("van/" + i, fix(lon > 180 ? lon - 360 : lon, random.nextDouble()), List.of());
+            inBox += lon >= 179.5 ? 1 : 0;
+        }
+        write("van/silent", fix(179.7, 0.5), List.of("vans"));
+
+        JsonNode markers =
+                overview("", false, new Viewport(179.5, 0, -179, 1), 0, true).path("markers");
+
+        assertThat(markers).hasSizeBetween(Markers.MAX / 8, Markers.MAX);
+        assertThat(markers.valueStream()
+                        .mapToInt(marker -> marker.at("/properties/count").asInt())
+                        .sum())
+                .isEqualTo(inBox + 1);
+        assertThat(ids(markers)).contains("van/silent");
+        assertThat(ids(overview("", true, EARTH, 0, true).path("markers"))).containsExactly("van/silent");
+    }
+
+    @Test
+    void shouldShowAndSearchNamesOnlyIfAllowed() throws Exception {
+        write("gate/1", null, List.of());
+        table.join(
+                "gate/1",
+                new PhysicalEntity(
+                        EntityId.of("gate/1"),
+                        GeometryCodec.readWkt("LINESTRING (0 0, 2 0)"),
+                        new TreeSet<>(Set.of(Category.of("gate"))),
+                        new EntityProperties(Map.of("name", "North"))));
+
+        assertThat(ids(overview("North", false, EARTH, 1, true).path("markers"))).containsExactly("gate/1");
+        assertThat(overview("North", false, EARTH, 1, false).path("matches").asInt()).isZero();
+        assertThat(overview("", false, EARTH, 1, false).at("/list/0/properties/name").isNull()).isTrue();
+    }
+
+    private JsonNode overview(String text, boolean onlySilent, Viewport viewport, int limit, boolean hasNames) {
+        return new Overview(each -> each.contains(text), onlySilent, viewport, limit, hasNames).answer(table);
+    }
+
+    private static List<String> ids(JsonNode features) {
+        return features.valueStream().map(feature -> feature.path("id").asText()).toList();
+    }
+
+    private static StateFix fix(double lon, double lat) {
+        return new StateFix(lon, lat, 0f, 1L);
+    }
+
+    private void write(String id, @Nullable StateFix fix, List<String> silent) throws UndecodableException {
+        table.apply(EntityId.of(id), Framing.encode(new EntityState(1L, fix, List.of(), List.of(), silent)));
+    }
+}
