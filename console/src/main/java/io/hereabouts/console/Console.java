@@ -1,11 +1,11 @@
 package io.hereabouts.console;
 
-import io.hereabouts.console.state.RecentEvents;
 import io.hereabouts.bridge.security.AccessControl;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.console.ogc.StateCollection;
 import io.hereabouts.console.state.LatestState;
+import io.hereabouts.console.state.RecentEvents;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.runtime.ops.BoundedConnector;
 import io.hereabouts.runtime.ops.BufferingHandler;

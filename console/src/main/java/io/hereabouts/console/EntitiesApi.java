@@ -1,8 +1,8 @@
 package io.hereabouts.console;
 
-import io.hereabouts.console.map.Clusters;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.map.Clusters;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;

@@ -1,6 +1,5 @@
 package io.hereabouts.console;
 
-import java.util.function.Predicate;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
 import java.text.Normalizer;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

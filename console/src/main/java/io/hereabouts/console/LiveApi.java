@@ -1,6 +1,5 @@
 package io.hereabouts.console;
 
-import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
@@ -13,6 +12,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.javalin.http.HandlerType;
 import java.io.IOException;
 import java.time.Instant;

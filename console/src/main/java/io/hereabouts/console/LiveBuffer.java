@@ -125,7 +125,8 @@ final class LiveBuffer {
         int bytes = publish.getPayload().map(ByteBuffer::remaining).orElse(0);
         boolean fits = bytes <= MAX_PAYLOAD_BYTES && payloadBytes + bytes <= MAX_BATCH_PAYLOAD_BYTES;
         payloadBytes += fits ? bytes : 0;
-        payloads.put(key, new StatePayload(key.topic(), time, fits ? ByteBuffer.wrap(publish.getPayloadAsBytes()) : null));
+        payloads.put(
+                key, new StatePayload(key.topic(), time, fits ? ByteBuffer.wrap(publish.getPayloadAsBytes()) : null));
     }
 
     /**
@@ -158,7 +159,10 @@ final class LiveBuffer {
         newPayloads.forEach((key, payload) -> things.computeIfAbsent(
                         key.thing(),
                         id -> new Thing(
-                                id, places.apply(id).map(at -> List.of(at.x, at.y)).orElse(null), null, new ArrayList<>()))
+                                id,
+                                places.apply(id).map(at -> List.of(at.x, at.y)).orElse(null),
+                                null,
+                                new ArrayList<>()))
                 .payloads()
                 .add(PayloadJson.of(payload)));
         batch.things().addAll(things.values());

@@ -1,10 +1,10 @@
 package io.hereabouts.console;
 
-import io.hereabouts.model.text.Timestamps;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

@@ -1,7 +1,7 @@
 package io.hereabouts.console;
 
-import io.hereabouts.console.map.MarkerPoint;
 import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.map.MarkerPoint;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -13,8 +13,6 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
-import org.locationtech.jts.geom.Geometry;
-import org.locationtech.jts.linearref.LengthIndexedLine;
 
 /** Writes a subscription to a browser as NDJSON, on the thread of its request, which alone waits for that browser. */
 final class LiveStream {

@@ -69,7 +69,8 @@ final class OverviewApi {
         String id = request.query("entity");
         List<RecentEvents.Event> found = events.find(
                 event -> (id.isEmpty() || id.equals(event.entity()) || id.equals(event.geofence()))
-                        && search.test(event.entity() + " " + event.event() + " " + Objects.toString(event.geofence(), "")),
+                        && search.test(
+                                event.entity() + " " + event.event() + " " + Objects.toString(event.geofence(), "")),
                 request.query("limit", DEFAULT_LIMIT, MAX_LIMIT));
         List<String> warnings = new ArrayList<>();
         events.outage().ifPresent(cause -> warnings.add("recent events may be missing: " + cause));

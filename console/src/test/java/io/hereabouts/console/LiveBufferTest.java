@@ -48,7 +48,9 @@ class LiveBufferTest {
         LiveBuffer.Batch batch = drain();
 
         assertThat(batch.things()).isEmpty();
-        assertThat(batch.messages()).extracting(LiveMessage::time).containsExactly(Instant.parse("2026-05-04T08:00:00Z"));
+        assertThat(batch.messages())
+                .extracting(LiveMessage::time)
+                .containsExactly(Instant.parse("2026-05-04T08:00:00Z"));
     }
 
     @Test
@@ -74,7 +76,15 @@ class LiveBufferTest {
     }
 
     private void fix(String time, String location) {
-        add("buses", "at " + time, "entity", "bus/1", "location", location, "event-time", "2026-05-04T" + time + ":00Z");
+        add(
+                "buses",
+                "at " + time,
+                "entity",
+                "bus/1",
+                "location",
+                location,
+                "event-time",
+                "2026-05-04T" + time + ":00Z");
     }
 
     private void add(String topic, String payload, String... namesAndValues) {

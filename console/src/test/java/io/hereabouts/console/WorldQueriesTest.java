@@ -1,8 +1,8 @@
 package io.hereabouts.console;
 
-import io.hereabouts.console.map.Clusters;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.console.map.Clusters;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;

@@ -80,8 +80,16 @@ final class Browser implements AutoCloseable {
 
     /** Reloads the page when its URL has the text. */
     void reloadWith(String text) {
-        eventually(() -> assertThat(driver.getCurrentUrl()).contains(text));
+        hasUrlWith(text);
         driver.navigate().refresh();
+    }
+
+    void hasUrlWith(String text) {
+        eventually(() -> assertThat(driver.getCurrentUrl()).contains(text));
+    }
+
+    void back() {
+        driver.navigate().back();
     }
 
     /** Clicks the button, label, option or summary within that element whose text begins so. */
@@ -121,7 +129,10 @@ final class Browser implements AutoCloseable {
     }
 
     void sees(String selector, String... texts) {
-        eventually(() -> assertThat(text(selector)).contains(texts));
+        eventually(() -> {
+            String shown = text(selector);
+            assertThat(texts).allSatisfy(each -> assertThat(shown).contains(each));
+        });
     }
 
     /** Waits until the screen has this colour at a place. */

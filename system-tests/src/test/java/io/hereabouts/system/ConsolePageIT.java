@@ -48,6 +48,7 @@ class ConsolePageIT {
     private static final String STAGE_0 = "#2563eb";
     private static final String STAGE_1 = "#db2777";
     private static final String LIVE = "#0f766e";
+    private static final String VEHICLE = "#2444d6";
     private static final String LOWEST = "#5b3fc4";
 
     private final Started started = new Started();
@@ -65,7 +66,7 @@ class ConsolePageIT {
                   guest: {password: '%1$s', roles: [guest]}
                 roles:
                   admin:
-                    permissions: [read-world, write-world, administer]
+                    permissions: [read-world, write-world, read-state, administer]
                     publish: [{topics: '#', about: anything}]
                     subscribe: [{topics: '#', geofences: true}]
                   guest:
@@ -96,6 +97,7 @@ class ConsolePageIT {
                 started.add(EmbeddedStack.launch(settings, endpoint.metrics(), world, health, line -> {}));
         stack.serve(endpoint);
         url = stack.startConsole(endpoint.metrics()).url();
+        stack.startTracker(endpoint.metrics());
         port = stack.mqttPort();
         browser = started.add(new Browser());
     }
@@ -137,6 +139,7 @@ class ConsolePageIT {
         browser.sees(0.015, -0.0043, LOWEST);
 
         browser.click(0.015, 0.005);
+        browser.press("#inspector", "Test a message");
         browser.press("#inspector", "Why not?");
         browser.sees("#inspector .verdict.bad", "sensor/far is ", "from the", "the limit is");
     }
@@ -172,10 +175,14 @@ class ConsolePageIT {
         browser.sees("#live-status", "Subscribed");
 
         browser.click(0.012, -0.02);
+        browser.press("#inspector", "Test a message");
         browser.type("#inspector [name=entity]", "bus/7", Keys.ENTER);
+        browser.sees("#inspector .verdict", "Would");
+        assertThat(browser.text("#messages")).as("Enter has not published").isEmpty();
+        browser.press("#inspector", "Publish");
         browser.sees("#events", "enter area", "bus/7");
         browser.keys(Keys.ESCAPE);
-        browser.sees(0.012, -0.02, LIVE);
+        browser.sees(0.012, -0.02, VEHICLE);
     }
 
     @Test
@@ -209,6 +216,39 @@ class ConsolePageIT {
         browser.sees(0.02, -0.005, BACKGROUND);
         browser.keys(Keys.SPACE);
         browser.sees(0.02, -0.005, ROAD);
+    }
+
+    @Test
+    void shouldShowTheLatestStateWithoutASubscriptionAndKeepTheCardCurrent() {
+        String payload = "{\"speed\": 57, \"door\": {\"state\": \"" + MARKUP + "\"}}";
+        fix("van/1", "POINT (0.02 0.02)", "2026-05-04T12:00:00Z", payload);
+        logIn("admin", "Now");
+        browser.sees(0.02, 0.02, VEHICLE);
+        browser.type("#now-search", "VAN/1");
+        browser.press("#now-list", "van/1");
+        browser.sees("#inspector .reading", "fleet/van/1", "2026", "speed", "57", "door.state", MARKUP);
+
+        fix("van/1", "POINT (0.02 0.01)", "2026-05-04T12:01:00Z", "{\"speed\": 3}");
+        fix("van/1", "POINT (0 0)", "2026-05-04T08:00:00Z", "{\"speed\": 99}");
+        browser.sees("#inspector .chart[aria-label$='57, 3.']");
+        assertThat(browser.text("#inspector .reading")).doesNotContain("57", "99");
+        browser.press("#inspector", "Follow");
+        browser.hasUrlWith("_0.02_0.01");
+
+        browser.back();
+        browser.sees("#now-list", "van/1");
+        assertThat(browser.text("#inspector")).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldListARetainedMessageWithItsOwnTime() {
+        mosquittoPub(
+                "-r", "-t", "old/1", "-m", "5", "-D", "publish", "user-property", "event-time", "2020-05-04T12:00:00Z");
+        logIn("admin", "Live");
+        browser.type("#topic", "old/#", Keys.ENTER);
+        browser.sees("#messages", "old/1", "retained", "May 2020");
+        mosquittoPub("-r", "-t", "old/1", "-n");
     }
 
     @Test
@@ -293,10 +333,22 @@ class ConsolePageIT {
         browser.press(stage + " .suggestions", category);
     }
 
-    private void publish(String topic, String payload, String name, String value) {
+    private void publish(String topic, String payload, String... namesAndValues) {
+        List<String> arguments = new ArrayList<>(List.of("-t", topic, "-m", payload));
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            Collections.addAll(arguments, "-D", "publish", "user-property", namesAndValues[i], namesAndValues[i + 1]);
+        }
+        mosquittoPub(arguments.toArray(String[]::new));
+    }
+
+    private void fix(String entity, String location, String time, String payload) {
+        publish("fleet/" + entity, payload, "entity", entity, "location", location, "event-time", time);
+    }
+
+    private void mosquittoPub(String... arguments) {
         List<String> command = new ArrayList<>(
                 List.of(("mosquitto_pub -V 5 -h 127.0.0.1 -u admin -P secret -q 1 -p " + port).split(" ", -1)));
-        Collections.addAll(command, "-t", topic, "-m", payload, "-D", "publish", "user-property", name, value);
+        Collections.addAll(command, arguments);
         Command.run(command).requireSuccess();
     }
 

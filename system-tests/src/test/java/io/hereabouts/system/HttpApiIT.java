@@ -269,7 +269,8 @@ class HttpApiIT {
                             .at("/things/0/payloads/0/payload")
                             .asInt())
                     .isEqualTo(57);
-            assertThat(writer.line(blind, "gate/1").at("/things/0/position").isNull()).isTrue();
+            assertThat(writer.line(blind, "gate/1").at("/things/0/position").isNull())
+                    .isTrue();
         }
     }
 

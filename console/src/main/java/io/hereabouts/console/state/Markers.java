@@ -28,7 +28,8 @@ final class Markers {
     record Marker(StateRow entity, int count) {
 
         private Marker merge(Marker later) {
-            boolean isReplaced = entity.silent().isEmpty() && !later.entity.silent().isEmpty();
+            boolean isReplaced =
+                    entity.silent().isEmpty() && !later.entity.silent().isEmpty();
             return new Marker(isReplaced ? later.entity : entity, count + later.count);
         }
     }

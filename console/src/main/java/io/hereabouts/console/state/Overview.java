@@ -1,17 +1,16 @@
 package io.hereabouts.console.state;
 
-import io.hereabouts.console.map.Clusters;
-import io.hereabouts.console.map.MarkerPoint;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.console.map.Clusters;
+import io.hereabouts.console.map.MarkerPoint;
 import io.hereabouts.model.entity.PhysicalEntity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasNames whether the user may see and search the names that entities have in the world model
  */
 public record Overview(
-        Predicate<String> search,
-        boolean onlySilent,
-        @Nullable Viewport viewport,
-        int limit,
-        boolean hasNames) {
+        Predicate<String> search, boolean onlySilent, @Nullable Viewport viewport, int limit, boolean hasNames) {
 
     /** Once the list or the markers have so many bytes of payloads, their further entities have none. */
     private static final int MAX_PAYLOAD_BYTES = 1 << 20;
@@ -92,7 +87,9 @@ public record Overview(
 
     private @Nullable String name(StateRow row) {
         PhysicalEntity physical = row.physical();
-        return physical == null || !hasNames ? null : physical.properties().displayName().orElse(null);
+        return physical == null || !hasNames
+                ? null
+                : physical.properties().displayName().orElse(null);
     }
 
     private void write(List<Markers.Marker> markers, ArrayNode features) {

@@ -46,8 +46,10 @@ public final class RecentEvents implements AutoCloseable {
     /** The Kafka timestamp orders events across partitions. The event time cannot, because a replay brings history. */
     private record Entry(long timestamp, long sequence, Event event) {}
 
-    private final NavigableSet<Entry> newestFirst = new ConcurrentSkipListSet<>(
-            Comparator.comparingLong(Entry::timestamp).thenComparingLong(Entry::sequence).reversed());
+    private final NavigableSet<Entry> newestFirst =
+            new ConcurrentSkipListSet<>(Comparator.comparingLong(Entry::timestamp)
+                    .thenComparingLong(Entry::sequence)
+                    .reversed());
     private final String topic;
     private final TopicReader reader;
     private final TopicFollower follower;
@@ -71,7 +73,11 @@ public final class RecentEvents implements AutoCloseable {
 
     /** Returns up to {@code limit} of the wanted events, the newest first. */
     public List<Event> find(Predicate<Event> isWanted, int limit) {
-        return newestFirst.stream().map(Entry::event).filter(isWanted).limit(limit).toList();
+        return newestFirst.stream()
+                .map(Entry::event)
+                .filter(isWanted)
+                .limit(limit)
+                .toList();
     }
 
     /** Says why new events do not arrive at present, if that is so. */
@@ -95,7 +101,12 @@ public final class RecentEvents implements AutoCloseable {
             payload = JSON.readTree(new ByteBufferBackedInputStream(
                     Framing.decode(record.value(), Publication.class).getPayload()));
         } catch (UndecodableException | IOException e) {
-            LOG.debug("Skipping record {} of partition {} of Kafka topic {}", record.offset(), record.partition(), topic, e);
+            LOG.debug(
+                    "Skipping record {} of partition {} of Kafka topic {}",
+                    record.offset(),
+                    record.partition(),
+                    topic,
+                    e);
             return;
         }
         Event event = new Event(

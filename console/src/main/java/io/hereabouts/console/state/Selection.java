@@ -80,7 +80,9 @@ record Selection(
         return entity.lastHeard() >= heardSince
                 && entity.id().startsWith(prefix)
                 && (category == null || (physical != null && physical.isA(category)))
-                && (inside == null || entity.geofences().stream().anyMatch(each -> each.geofence().equals(inside.value())))
+                && (inside == null
+                        || entity.geofences().stream()
+                                .anyMatch(each -> each.geofence().equals(inside.value())))
                 && (members == null || Collections.binarySearch(members, EntityId.of(entity.id())) >= 0)
                 && areas.stream().allMatch(area -> area.contains(entity, budget))
                 && (filter == null || filter.passes(entity));

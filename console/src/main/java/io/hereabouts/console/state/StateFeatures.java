@@ -1,22 +1,11 @@
 package io.hereabouts.console.state;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.text.Timestamps;
-import io.hereabouts.schemas.avro.StatePayload;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.OptionalDouble;
-import org.jspecify.annotations.Nullable;
 
 /** Writes the state of an entity as a GeoJSON Feature. The OpenAPI document describes it as {@code StateFeature}. */
 final class StateFeatures {

@@ -1,12 +1,12 @@
 package io.hereabouts.console.state;
 
-import org.locationtech.jts.geom.Coordinate;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.CoordinateXY;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;

@@ -27,6 +27,8 @@ public record Viewport(double west, double south, double east, double north) {
     }
 
     boolean contains(Coordinate at) {
-        return at.y >= south && at.y <= north && (west > east ? at.x >= west || at.x <= east : at.x >= west && at.x <= east);
+        return at.y >= south
+                && at.y <= north
+                && (west > east ? at.x >= west || at.x <= east : at.x >= west && at.x <= east);
     }
 }

@@ -44,7 +44,11 @@ function status(latest, open) {
             geofences
                 .slice(0, MAX_INSIDE)
                 .map(({ geofence, since }) =>
-                    line('Inside', h('button.link', { onclick: () => open(geofence) }, geofence), ` since ${clock(since)}`),
+                    line(
+                        'Inside',
+                        h('button.link', { onclick: () => open(geofence) }, geofence),
+                        ` since ${clock(since)}`,
+                    ),
                 ),
         ),
     ];
@@ -100,7 +104,10 @@ export function activity(id, site, open) {
                 h('div', h('h3', topic), h('time.hint', moment(time))),
                 h(
                     'dl.pairs',
-                    fields.map(([field, value]) => [h('dt', name(topic, field, numbers.has(field))), h('dd', `${value}`)]),
+                    fields.map(([field, value]) => [
+                        h('dt', name(topic, field, numbers.has(field))),
+                        h('dd', `${value}`),
+                    ]),
                 ),
             );
         };

@@ -38,7 +38,9 @@ const plot = new uPlot(
     chart,
 );
 
-new ResizeObserver(() => chart.clientWidth && plot.setSize({ width: chart.clientWidth, height: HEIGHT })).observe(chart);
+new ResizeObserver(() => chart.clientWidth && plot.setSize({ width: chart.clientWidth, height: HEIGHT })).observe(
+    chart,
+);
 scheme.addEventListener('change', () => plot.redraw());
 
 /** Draws one field of the samples of a reading. */

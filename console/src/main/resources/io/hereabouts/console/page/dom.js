@@ -53,7 +53,8 @@ export function patch(parent, ...children) {
 
 function patchElement(old, element) {
     for (const name of old.getAttributeNames()) if (!element.hasAttribute(name)) old.removeAttribute(name);
-    for (const { name, value } of element.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+    for (const { name, value } of element.attributes)
+        if (old.getAttribute(name) !== value) old.setAttribute(name, value);
     old.onclick = element.onclick;
     patch(old, [...element.childNodes]);
 }

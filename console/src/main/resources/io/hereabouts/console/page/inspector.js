@@ -4,7 +4,8 @@ import { activity, stateOf } from './activity.js';
 import { get, latest, poll, session } from './api.js';
 import { choices } from './choices.js';
 import { $, closer, fill, h, pairs } from './dom.js';
-import { fit, geoJson, lonLat, map, overlay } from './map.js';
+import { editButton } from './drawing.js';
+import { entitiesAt, fit, geoJson, lonLat, map, overlay } from './map.js';
 import { publisher } from './publisher.js';
 import { state, update, watch } from './state.js';
 import { MOVE_MILLIS, thingAt, things } from './things.js';
@@ -80,7 +81,9 @@ async function render(signal, { id, at, zoom, entities = [] }) {
     const geometry = fix ? new ol.geom.Point(fix) : shape && geoJson.readGeometry(shape);
     mark(fix ? null : geometry);
     if (zoom && geometry) reveal(geometry);
-    card = id ? { id, follow: followButton(), ...activity(id, entity, (other) => inspect({ id: other, zoom: true })) } : null;
+    card = id
+        ? { id, follow: followButton(), ...activity(id, entity, (other) => inspect({ id: other, zoom: true })) }
+        : null;
     const name = entity?.name;
     const others = [
         ...entities.filter((each) => each.id !== id),
@@ -93,7 +96,7 @@ async function render(signal, { id, at, zoom, entities = [] }) {
             'div.chips',
             entity?.categories.map((category) => h('span.chip', category)),
         ),
-        h('div.chips.actions', card?.follow),
+        h('div.chips', card?.follow, entity && editButton(id)),
         card?.element,
         id && !entity && !known && state.view !== 'live' && h('p.hint', 'Nothing is known about this entity.'),
         pairs(Object.entries(entity?.properties ?? {})),
@@ -145,12 +148,25 @@ const refresh = poll(MOVE_MILLIS, async () => {
 map.on('pointerdrag', () => {
     if (card) card.follow.ariaPressed = false;
 });
-map.on('inspect', ({ pixel, at, entities }) => {
+
+// Vehicles and the place itself can be inspected while the world model is unavailable.
+const inspectAt = latest(
+    0,
+    async (signal, pixel, at, thing) => {
+        const entities = await entitiesAt(pixel, signal).catch(() => []);
+        if (!signal.aborted) inspect({ id: thing?.id ?? entities[0]?.id, at, entities });
+    },
+    reportError,
+);
+
+map.on('inspect', ({ pixel, at }) => {
     const thing = thingAt(pixel);
     const view = map.getView();
-    if (thing?.count > 1 && view.getZoom() < 18) view.animate({ center: thing.to, zoom: view.getZoom() + 2, duration: 300 });
-    else inspect({ id: thing?.id ?? entities[0]?.id, at, entities });
+    const isGroup = thing?.count > 1 && view.getZoom() < 18;
+    if (isGroup) view.animate({ center: thing.to, zoom: view.getZoom() + 2, duration: 300 });
+    else inspectAt(pixel, at, thing);
 });
+map.on('edit', close);
 addEventListener('keydown', ({ key }) => key === 'Escape' && close());
 watch(['view'], () => state.entity || clear());
 watch(['entity'], () => {

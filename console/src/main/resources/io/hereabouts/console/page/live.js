@@ -112,7 +112,10 @@ function renderFigures({ received, omitted }) {
 function move({ id, position, fixTime, payloads }) {
     record(id, payloads);
     const before = things.live.get(id);
-    const time = Math.max(before?.time ?? 0, ...[fixTime, ...payloads.map((each) => each.time)].filter(Boolean).map(Date.parse));
+    const time = Math.max(
+        before?.time ?? 0,
+        ...[fixTime, ...payloads.map((each) => each.time)].filter(Boolean).map(Date.parse),
+    );
     // a message without a location leaves a vehicle at its last fix, wherever the world model has it
     if (before?.isVehicle && !fixTime) before.time = time;
     else if (position) place(things.live, { id, position, time, isVehicle: fixTime != null });

@@ -1,6 +1,6 @@
 // The map, and the one tool that has its clicks at a time.
 
-import { get, latest, session } from './api.js';
+import { get, session } from './api.js';
 import { worldStyle } from './basemap.js';
 import { hideParameters } from './categories.js';
 import { $, fill, h, number } from './dom.js';
@@ -97,18 +97,8 @@ let tool = null;
 function click(pixel) {
     const place = { pixel, at: lonLat(map.getCoordinateFromPixel(pixel)) };
     if (tool) tool.click?.(place);
-    else dispatchInspect(place);
+    else map.dispatchEvent({ type: 'inspect', ...place });
 }
-
-// Vehicles and the place itself can be inspected while the world model is unavailable.
-const dispatchInspect = latest(
-    0,
-    async (signal, place) => {
-        const entities = await entitiesAt(place.pixel, signal).catch(() => []);
-        if (!signal.aborted && !tool) map.dispatchEvent({ type: 'inspect', ...place, entities });
-    },
-    reportError,
-);
 
 map.on('click', ({ pixel }) => click(pixel));
 $('map').addEventListener('keydown', (event) => {

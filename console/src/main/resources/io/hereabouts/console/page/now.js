@@ -1,11 +1,12 @@
 // The view Now: the tracker's latest state as a list and on the map, and the tracker's recent events. The server
 // searches and thins out the state, so the page does the same work for a million entities as for two thousand.
 
-import { get, poll, session } from './api.js';
+import { get, latest, poll, session } from './api.js';
 import { $, count, fill, h, number, patch } from './dom.js';
 import { eventRow } from './events.js';
 import { inspect } from './inspector.js';
-import { fit, map } from './map.js';
+import { fitDegrees, map } from './map.js';
+import { entityHint } from './picker.js';
 import { fieldsOf, record } from './readings.js';
 import { state, watch } from './state.js';
 import { MOVE_MILLIS, place, repaint, things } from './things.js';
@@ -75,7 +76,8 @@ function renderList({ entities, silent, matches, list, behind, warnings }) {
     };
     patch($('now-count'), matches < entities && `${number(matches)} of `, count(entities, 'entity', 'entities'));
     patch($('now-silent-count'), `Only silent (${number(silent)})`);
-    const lag = behind.records > Math.max(MAX_LAG, 5 * entities) && `the state is ${number(behind.records)} records behind`;
+    const lag =
+        behind.records > Math.max(MAX_LAG, 5 * entities) && `the state is ${number(behind.records)} records behind`;
     const notice = [...warnings, lag].filter(Boolean).join('; ');
     if ($('now-warning').textContent !== notice) $('now-warning').textContent = notice;
     patch(
@@ -120,7 +122,7 @@ async function load() {
     const query = { q, limit, silent: $('now-silent').checked };
     if (mayFit && total > 2 * fitted) {
         const { densest, entities } = await get('overview', { limit: 0 });
-        if (densest && mayFit) fit(ol.proj.transformExtent(densest, 'EPSG:4326', 'EPSG:3857'));
+        if (densest && mayFit) fitDegrees(densest);
         if (densest) fitted = entities;
     }
     const [overview, events] = await Promise.all([
@@ -143,9 +145,29 @@ const refresh = poll(MOVE_MILLIS, async () => {
     });
 });
 
+/** The search also offers places from the world model, such as a district or a stop. */
+const findPlaces = latest(
+    150,
+    async (signal) => {
+        const q = $('now-search').value.trim();
+        const found =
+            q && session.permissions.readWorld ? (await get('entities', { q, limit: 4 }, signal)).entities : [];
+        const row = (each) =>
+            h(
+                'button.item.named',
+                { onclick: () => inspect({ id: each.id, zoom: true }) },
+                each.name ?? each.id,
+                h('span.hint', entityHint(each)),
+            );
+        fill($('now-places'), found.length > 0 && [h('h2', 'Places'), h('div.list', found.map(row))]);
+    },
+    (error) => fill($('now-places'), h('p.error', error.message)),
+);
+
 function search() {
     limit = PAGE;
     refresh();
+    findPlaces();
 }
 
 if (session.permissions.readState) {

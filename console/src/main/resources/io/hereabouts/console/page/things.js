@@ -64,7 +64,19 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
     const before = all.get(id);
     const to = ol.proj.fromLonLat(position);
     const [east, north] = before ? [to[0] - before.to[0], to[1] - before.to[1]] : [];
-    const thing = { changed: -Infinity, from: to, trail: [], ...before, id, to, time, isVehicle, name, isSilent, count };
+    const thing = {
+        changed: -Infinity,
+        from: to,
+        trail: [],
+        ...before,
+        id,
+        to,
+        time,
+        isVehicle,
+        name,
+        isSilent,
+        count,
+    };
     if (before && (east || north || time !== before.time)) {
         thing.from = between(before, progress(before));
         thing.changed = performance.now();

@@ -134,18 +134,31 @@ async function refresh() {
 const result = (id, name, hint) =>
     h('button.item.named', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
 
+/** The ids of entities that have published, and that the world model does not have. */
+async function findVehicles(q, signal) {
+    if (!session.permissions.readState) return [];
+    // the world model can be searched while the state is unavailable
+    const { list } = await get('overview', { q, limit: PAGE / 2 }, signal).catch(() => ({ list: [] }));
+    return list.filter(({ properties }) => properties.categories.length === 0).map(({ id }) => id);
+}
+
 const search = latest(
     150,
     async (signal, limit) => {
         const q = $('search').value.trim();
         if (!q) return fill($('found'));
         if (!$('found').hasChildNodes()) fill($('found'), h('p.empty', 'Searching…'));
-        const { total, entities } = await get('entities', { q, limit }, signal);
+        const [{ total, entities }, vehicles] = await Promise.all([
+            get('entities', { q, limit }, signal),
+            findVehicles(q, signal),
+        ]);
         const more = total - entities.length;
         fill(
             $('found'),
+            vehicles.map((id) => result(id, null, 'vehicle')),
             entities.map((entity) => result(entity.id, entity.name, entityHint(entity))),
-            total === 0 && h('p.empty', 'Nothing has that in its id, name, categories or properties.'),
+            total + vehicles.length === 0 &&
+                h('p.empty', 'Nothing has that in its id, name, categories or properties.'),
             more > 0 &&
                 h(
                     'button.item.more',

@@ -72,9 +72,14 @@ class OverviewTest {
                         new TreeSet<>(Set.of(Category.of("gate"))),
                         new EntityProperties(Map.of("name", "North"))));
 
-        assertThat(ids(overview("North", false, EARTH, 1, true).path("markers"))).containsExactly("gate/1");
-        assertThat(overview("North", false, EARTH, 1, false).path("matches").asInt()).isZero();
-        assertThat(overview("", false, EARTH, 1, false).at("/list/0/properties/name").isNull()).isTrue();
+        assertThat(ids(overview("North", false, EARTH, 1, true).path("markers")))
+                .containsExactly("gate/1");
+        assertThat(overview("North", false, EARTH, 1, false).path("matches").asInt())
+                .isZero();
+        assertThat(overview("", false, EARTH, 1, false)
+                        .at("/list/0/properties/name")
+                        .isNull())
+                .isTrue();
     }
 
     private JsonNode overview(String text, boolean onlySilent, Viewport viewport, int limit, boolean hasNames) {
@@ -82,7 +87,9 @@ class OverviewTest {
     }
 
     private static List<String> ids(JsonNode features) {
-        return features.valueStream().map(feature -> feature.path("id").asText()).toList();
+        return features.valueStream()
+                .map(feature -> feature.path("id").asText())
+                .toList();
     }
 
     private static StateFix fix(double lon, double lat) {
