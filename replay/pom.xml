@@ -38,11 +38,6 @@
     </dependency>
     <!-- the second opinion on how a line is split -->
     <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-csv</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-testkit</artifactId>
       <scope>test</scope>

@@ -74,7 +74,7 @@ class HereaboutsTest {
                 "replay a.csv|--mapping",
                 "replay a.csv --mapping no-such-file|--mapping no-such-file: cannot be read",
                 "world import|expected files, --manifest or --sql, one of them",
-                "world import no-such-file|expected one of --category, --category-property, --osm and --osm-mapping",
+                "world import no-such-file|no such file",
                 "world import x --osm --category a|expected one of --category, --category-property, --osm and",
                 "world import x --osm-mapping no-such-file|--osm-mapping no-such-file: cannot be read",
                 "world import x --category a --lon x|--lon and --lat belong together",
@@ -228,11 +228,14 @@ class HereaboutsTest {
                 .toString();
         String[] validate = {"world", "validate", "--lon=lon", "--lat=lat", file};
 
-        assertThat(CommandResult.of(validate).err()).contains("no id", "--number-ids");
+        assertThat(CommandResult.of(validate).err())
+                .contains(
+                        "poles.csv: guessed --separator , --encoding UTF-8 --number-ids --id-prefix pole/ --category pole");
         CommandResult numbered = CommandResult.of(validate, "--number-ids", "--id-prefix=pole/");
         assertThat(numbered.out()).as(numbered.err()).contains("2 good, 1 bad");
         assertThat(numbered.err()).contains("line 3, pole/2: ");
-        assertThat(CommandResult.of(validate, "--number-ids").err()).contains("need a prefix");
+        assertThat(CommandResult.of(validate, "--number-ids", "--id-prefix=").err())
+                .contains("need a prefix");
         assertThat(CommandResult.of(validate, "--number-ids", "--id-prefix=p/", "--id=lon")
                         .err())
                 .contains("not both");
@@ -243,13 +246,14 @@ class HereaboutsTest {
 
     @Test
     void shouldSayWhichOptionsAFormatTakes(@TempDir Path directory) throws Exception {
-        String csv = Files.writeString(directory.resolve("a.csv"), "x,y\n1,2\n").toString();
+        String csv = Files.writeString(directory.resolve("a.csv"), "a,b\n1,2\n").toString();
         String json = Files.writeString(directory.resolve("a.json"), "{\"features\": []}")
                 .toString();
 
         assertThat(run("world", "validate", csv)).isEqualTo(2);
         assertThat(run("world", "validate", json, "--layer=a")).isEqualTo(2);
-        assertThat(err.toString()).contains("a.csv is CSV; name its columns with --lon", "a.json has no layers");
+        assertThat(err.toString())
+                .contains("The columns are: a, b. Name the columns of the geometry with --lon", "a.json has no layers");
     }
 
     @Test

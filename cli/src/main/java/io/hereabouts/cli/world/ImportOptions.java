@@ -3,34 +3,45 @@ package io.hereabouts.cli.world;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.resolver.importing.CategoryRule;
-import io.hereabouts.resolver.importing.CsvLayout;
-import io.hereabouts.resolver.importing.IdRule;
 import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.OsmCategories;
+import io.hereabouts.resolver.importing.ReadProgress;
 import io.hereabouts.resolver.importing.WorldFile;
+import io.hereabouts.resolver.importing.guess.ImportChoices;
+import io.hereabouts.resolver.importing.guess.ImportGuess;
+import io.hereabouts.resolver.importing.guess.ImportOption;
 import io.hereabouts.resolver.importing.manifest.FileFormats;
+import io.hereabouts.resolver.importing.manifest.FileFormats.Format;
 import io.hereabouts.resolver.importing.manifest.WorldManifest;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** The options for the sources and rules of {@code world import}. */
+/** The options for the sources and rules of {@code world import}. Each {@link ImportOption} is read by its name. */
+@SuppressWarnings("UnusedVariable")
 final class ImportOptions {
 
     @Parameters(
             arity = "0..*",
             paramLabel = "FILE",
             description = {
-                "GeoJSON, GeoJSON-seq, OSM PBF or XML, or CSV (with --lon and --lat, or --wkt), plain or .gz;",
+                "GeoJSON, GeoJSON-seq, OSM PBF or XML, or CSV, plain or .gz;",
                 "with GDAL installed also Shapefile, GeoPackage, KML and every other vector format"
             })
     private List<Path> files = List.of();
@@ -47,14 +58,20 @@ final class ImportOptions {
     @Option(
             names = "--id",
             paramLabel = "PROPERTY",
-            description = "property or column with the id; default: the Feature's id")
+            description = "property or column with the id; default: the Feature's id, else guessed")
     private @Nullable String id;
 
     @Option(names = "--id-prefix", paramLabel = "TEXT", description = "put before each id, e.g. district/")
-    private String idPrefix = "";
+    private @Nullable String idPrefix;
 
-    @Option(names = "--number-ids", description = "use each feature's number in its file as id; needs --id-prefix")
+    @Option(names = "--number-ids", description = "use each feature's number in its file as id")
     private boolean numberIds;
+
+    @Option(
+            names = "--name",
+            paramLabel = "PROPERTY",
+            description = "property or column to show as the name; it is copied to the property 'name'")
+    private @Nullable String name;
 
     @Option(names = "--category", paramLabel = "PATH", description = "category of all entities")
     private @Nullable String category;
@@ -66,7 +83,7 @@ final class ImportOptions {
     private @Nullable String categoryProperty;
 
     @Option(names = "--category-under", paramLabel = "PATH", description = "put the property's category below this one")
-    private String categoryUnder = "";
+    private @Nullable String categoryUnder;
 
     @Option(names = "--osm", description = "categories by OpenStreetMap tags; the default for OSM files")
     private boolean osm;
@@ -86,9 +103,8 @@ final class ImportOptions {
     @Option(
             names = "--duplicate-ids",
             paramLabel = "last|first|refuse",
-            defaultValue = "last",
-            description = "which feature of an id counts; default ${DEFAULT-VALUE}")
-    private DuplicateIds duplicateIds = DuplicateIds.LAST;
+            description = "which feature of an id counts; default last")
+    private @Nullable String duplicateIds;
 
     @Option(names = "--repair", description = "repair invalid geometries as far as that is possible; they are counted")
     private boolean repair;
@@ -98,18 +114,6 @@ final class ImportOptions {
 
     @Spec
     private CommandSpec spec;
-
-    private enum DuplicateIds {
-        LAST(ImportRules.DuplicateIds.LAST_WINS),
-        FIRST(ImportRules.DuplicateIds.FIRST_WINS),
-        REFUSE(ImportRules.DuplicateIds.REFUSE);
-
-        private final ImportRules.DuplicateIds rule;
-
-        DuplicateIds(ImportRules.DuplicateIds rule) {
-            this.rule = rule;
-        }
-    }
 
     private boolean categoriesAreNeeded = true;
 
@@ -132,22 +136,29 @@ final class ImportOptions {
                 refuseRules();
                 return WorldManifest.parse(Files.readString(manifest), manifest.resolveSibling(""));
             }
-            if (numberIds && files.size() > 1) {
-                throw new InputException("--number-ids takes one file; a manifest can give each file its own prefix");
-            }
             if (layer != null && query.isGiven()) {
                 throw new InputException("--layer has no effect with --sql");
             }
-            CsvLayout layout = csv.layout(moving && files.stream().allMatch(FileFormats::isNamedCsv));
-            CategoryRule categories = categories(layout);
-            ImportRules rules =
-                    new ImportRules(new IdRule(id, idPrefix, numberIds), categories, duplicateIds.rule, repair, moving);
+            ImportChoices given = given();
+            CategoryRule mapping = osmMapping == null ? null : mapping(osmMapping);
             if (query.isGiven()) {
-                return List.of(query.query(rules));
+                ImportChoices choices =
+                        given.hasCategories() ? given : given.with(ImportOption.CATEGORY_PROPERTY, "category");
+                return List.of(query.query(rules(choices, mapping)));
             }
             List<WorldFile> worldFiles = new ArrayList<>();
+            Set<String> numberedPrefixes = new HashSet<>();
             for (Path file : files) {
-                worldFiles.add(FileFormats.of(file, layout, layer, rules));
+                ImportGuess guess = guess(file, given);
+                ImportRules rules = rules(guess.choices(), mapping);
+                if (rules.ids().numbered() && !numberedPrefixes.add(rules.ids().prefix())) {
+                    throw new InputException(
+                            "--number-ids takes one file; a manifest can give each file its own prefix");
+                }
+                worldFiles.add(
+                        guess.format() == Format.OTHER || layer != null
+                                ? FileFormats.of(file, null, layer, rules)
+                                : guess.reader(rules));
             }
             return worldFiles;
         } catch (IOException e) {
@@ -167,42 +178,66 @@ final class ImportOptions {
         }
     }
 
-    private CategoryRule categories(@Nullable CsvLayout layout) throws IOException {
-        int ways = (category == null ? 0 : 1)
-                + (categoryProperty == null ? 0 : 1)
-                + (osm ? 1 : 0)
-                + (osmMapping == null ? 0 : 1);
-        if (ways == 0 && !categoriesAreNeeded) {
-            return CategoryRule.constant(Category.of("any"));
-        }
-        if (ways == 0 && query.isGiven()) {
-            return CategoryRule.ofProperty("category", categoryUnder);
-        }
-        if (ways == 0 && layout == null && areAllOsm()) {
-            return CategoryRule.osmTags();
-        }
-        if (ways != 1) {
-            throw new IllegalArgumentException(
-                    "expected one of --category, --category-property, --osm and --osm-mapping");
-        }
-        if (category != null) {
-            return CategoryRule.constant(Category.of(category));
-        }
-        if (osmMapping != null) {
-            return mapping(osmMapping);
-        }
-        return categoryProperty == null
-                ? CategoryRule.osmTags()
-                : CategoryRule.ofProperty(categoryProperty, categoryUnder);
-    }
-
-    private boolean areAllOsm() throws IOException {
-        for (Path file : files) {
-            if (!FileFormats.isOsm(file)) {
-                return false;
+    private ImportChoices given() {
+        ParseResult parsed = spec.commandLine().getParseResult();
+        Map<ImportOption, String> values = new EnumMap<>(ImportOption.class);
+        for (ImportOption option : ImportOption.values()) {
+            OptionSpec matched = parsed.matchedOption(option.key());
+            if (matched != null) {
+                values.put(option, String.valueOf(matched.<Object>getValue()));
             }
         }
-        return true;
+        if (osmMapping != null && values.put(ImportOption.OSM, "true") != null) {
+            throw new IllegalArgumentException("--osm and --osm-mapping: expected one of them");
+        }
+        return new ImportChoices(values);
+    }
+
+    /** Completes the options for one file, and prints the guessed ones as they would be written. */
+    private ImportGuess guess(Path file, ImportChoices given) throws InputException {
+        ImportGuess guess;
+        try {
+            guess = ImportGuess.of(file, file.toString(), given, ReadProgress.NONE);
+        } catch (IOException e) {
+            String reason = String.valueOf(e.getMessage());
+            throw new InputException(reason.contains(file.toString()) ? reason : file + ": " + reason);
+        }
+        String guessed = guess.choices().values().entrySet().stream()
+                .filter(choice -> !given.hasAny(choice.getKey()))
+                .map(choice -> "--" + choice.getKey().key()
+                        + (choice.getKey().isFlag() ? "" : " " + quoted(choice.getValue())))
+                .collect(Collectors.joining(" "));
+        if (guess.problem().isPresent()) {
+            throw new InputException(file + ": " + guess.problem().get()
+                    + (guess.format() == Format.CSV
+                            ? " Name the columns of the geometry with --lon and --lat, or with --wkt."
+                            : ""));
+        }
+        if (!guessed.isEmpty()) {
+            PrintWriter err = spec.commandLine().getErr();
+            err.println(file.getFileName() + ": guessed " + guessed);
+            err.println(guess.nameColumn()
+                            .filter(unused -> name == null)
+                            .map(column -> "Names come from " + column + " (--name). ")
+                            .orElse("")
+                    + "To override a guess, give that option yourself.");
+            err.flush();
+        }
+        return guess;
+    }
+
+    /** Quotes a value for a POSIX shell, if it needs that. */
+    private static String quoted(String value) {
+        return value.matches("[\\w/.,:-]+") ? value : "'" + value.replace("'", "'\\''") + "'";
+    }
+
+    private ImportRules rules(ImportChoices choices, @Nullable CategoryRule mapping) {
+        if (mapping != null) {
+            return choices.rules().withCategories(mapping);
+        }
+        return categoriesAreNeeded || given().hasCategories()
+                ? choices.rules()
+                : choices.rules().withCategories(CategoryRule.constant(Category.of("any")));
     }
 
     private static CategoryRule mapping(Path file) {

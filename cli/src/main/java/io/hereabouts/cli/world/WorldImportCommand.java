@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
         name = "import",
         description = {
             "Reads entities from files, a manifest that names several files, or a query.",
+            "What the options leave open about a file is guessed and printed; try it with --dry-run first.",
             "A feature that is wrong is reported and counted, the rest is imported. Entities that exist are replaced."
         })
 final class WorldImportCommand implements Callable<Integer> {

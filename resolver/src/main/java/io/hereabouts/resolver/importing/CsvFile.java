@@ -84,6 +84,7 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
                     .setDelimiter(csv.layout.separator())
                     .setHeader()
                     .setSkipHeaderRecord(true)
+                    .setAllowMissingColumnNames(true)
                     .setIgnoreEmptyLines(true)
                     .get()
                     .parse(text);
@@ -97,7 +98,8 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
                 throw new IllegalArgumentException(spansLines(first));
             }
             for (String name : names) {
-                if (names.indexOf(name) != names.lastIndexOf(name)) {
+                // spreadsheets write columns without a name, whose values are left out
+                if (!name.isBlank() && names.indexOf(name) != names.lastIndexOf(name)) {
                     throw new IllegalArgumentException("two columns are named '" + name + "'");
                 }
             }
@@ -146,7 +148,7 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
                 // without an id: the value may hide other rows, whose entities are not missing
                 return RawFeature.bad(position, null, Map.of(), spansLines(first));
             }
-            if (!row.isConsistent()) {
+            if (row.size() != parser.getHeaderNames().size()) {
                 // without columns: what is in the place of the id may be something else
                 return RawFeature.bad(
                         position,

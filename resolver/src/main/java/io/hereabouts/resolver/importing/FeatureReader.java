@@ -7,6 +7,8 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,6 +44,11 @@ public final class FeatureReader implements Closeable {
     public Optional<Feature> next() throws IOException {
         RawFeature raw = source.next();
         return raw == null ? Optional.empty() : Optional.of(toFeature(raw));
+    }
+
+    /** As {@link #next}, but returns the feature before any rule is applied, and null after the last one. */
+    public @Nullable RawFeature nextRaw() throws IOException {
+        return source.next();
     }
 
     private Feature toFeature(RawFeature raw) {
@@ -82,12 +89,11 @@ public final class FeatureReader implements Closeable {
         }
         ValidatedGeometry admitted = raw.geometry() == null
                 ? new ValidatedGeometry(geometry, null)
-                : ValidatedGeometry.of(geometry, rules.repair());
+                : rules.limitComplexity()
+                        ? ValidatedGeometry.ofSent(geometry, rules.repair())
+                        : ValidatedGeometry.of(geometry, rules.repair());
         PhysicalEntity entity = new PhysicalEntity(
-                EntityId.of(id),
-                admitted.geometry(),
-                new TreeSet<>(categories),
-                new EntityProperties(rules.ids().others(raw.properties())));
+                EntityId.of(id), admitted.geometry(), new TreeSet<>(categories), new EntityProperties(properties(raw)));
         boolean duplicate = !idsAreUnique && !seen.add(id);
         if (duplicate && rules.duplicateIds() == DuplicateIds.FIRST_WINS) {
             return new Feature.Skipped(raw.position(), id, "duplicate id");
@@ -97,6 +103,17 @@ public final class FeatureReader implements Closeable {
         }
         return new Feature.Entity(
                 raw.position(), entity, repaired == null ? admitted.repaired() : repaired.reason(), duplicate);
+    }
+
+    private Map<String, String> properties(RawFeature raw) {
+        Map<String, String> properties = rules.ids().others(raw.properties());
+        String name = rules.nameProperty() == null ? null : raw.properties().get(rules.nameProperty());
+        if (name == null || name.isEmpty()) {
+            return properties;
+        }
+        Map<String, String> named = new HashMap<>(properties);
+        named.put("name", name);
+        return named;
     }
 
     private static Feature.Bad bad(RawFeature raw, @Nullable String id, String reason) {

@@ -78,7 +78,15 @@ public final class GdalFile implements WorldFile {
                 && layer.primaryKey().equals(rules.ids().property());
         IdRule ids = byKey ? IdRule.ofFeature().withPrefix(rules.ids().prefix()) : rules.ids();
         return new FeatureReader(
-                new Features(progress), new ImportRules(ids, rules.categories(), rules.duplicateIds(), rules.repair()));
+                new Features(progress),
+                new ImportRules(
+                        ids,
+                        rules.categories(),
+                        rules.duplicateIds(),
+                        rules.repair(),
+                        false,
+                        rules.nameProperty(),
+                        false));
     }
 
     /** The output of one run; it ends normally only if ogr2ogr succeeded. */

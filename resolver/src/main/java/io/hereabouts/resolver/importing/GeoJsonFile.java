@@ -25,12 +25,12 @@ public record GeoJsonFile(Path file, ImportRules rules) implements LocalFile {
      * True if the file is in another format, or GeoJSON in another reference system. False if it is missing, empty or
      * malformed JSON, which {@link #open} reports.
      */
-    public static boolean isSomethingElse(Path file) throws IOException {
+    public static boolean isSomethingElse(Path file, ReadProgress progress) throws IOException {
         if (!Files.isRegularFile(file)) {
             return Files.isDirectory(file);
         }
         boolean json = false;
-        try (InputStream in = new CountedFile(file, ReadProgress.NONE).content();
+        try (InputStream in = new CountedFile(file, progress).content();
                 JsonParser parser = JSON.createParser(in)) {
             JsonToken first = parser.nextToken();
             json = first == null || first.isStructStart();

@@ -1,5 +1,7 @@
 package io.hereabouts.resolver.importing;
 
+import io.hereabouts.model.cost.NodingCost;
+import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.entity.GeometryRules;
 import java.util.Optional;
@@ -45,6 +47,19 @@ public record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
         // only for its checks: an entity keeps the order of its positions
         GeometryRules.canonical(raw.copy());
         return of(raw, false);
+    }
+
+    /** As {@link #ofSent(Geometry)}, but with {@code repair} it repairs a geometry if that takes bounded work too. */
+    static ValidatedGeometry ofSent(Geometry raw, boolean repair) {
+        try {
+            return ofSent(raw);
+        } catch (IllegalArgumentException e) {
+            if (!repair || e instanceof TooComplexException) {
+                throw e;
+            }
+            NodingCost.requireCheapOverlay(raw);
+            return of(raw, true);
+        }
     }
 
     private static ValidatedGeometry cut(Geometry flat, boolean repair) {

@@ -6,6 +6,7 @@ import io.hereabouts.resolver.importing.GdalFile;
 import io.hereabouts.resolver.importing.GeoJsonFile;
 import io.hereabouts.resolver.importing.GeoJsonSequence;
 import io.hereabouts.resolver.importing.ImportRules;
+import io.hereabouts.resolver.importing.ReadProgress;
 import io.hereabouts.resolver.importing.WorldFile;
 import io.hereabouts.resolver.importing.osm.OsmPbfFile;
 import io.hereabouts.resolver.importing.osm.OsmXmlFile;
@@ -17,6 +18,34 @@ import org.jspecify.annotations.Nullable;
 /** Finds out what format a file is in. Goes by its first bytes, since the name may be wrong. No state. */
 public final class FileFormats {
 
+    /** The formats that our own readers read, and all others. */
+    public enum Format {
+        CSV,
+        GEOJSON,
+        GEOJSON_SEQ,
+        OSM_PBF,
+        OSM_XML,
+        /** Only GDAL may be able to read the file. That includes GeoJSON in another reference system than WGS 84. */
+        OTHER;
+
+        /**
+         * Returns a file of this format with our own reader, which reads no other file.
+         *
+         * @param csv the layout of a CSV file; null if it has commas, is in UTF-8 and has no geometry
+         * @throws IllegalStateException for {@link #OTHER}
+         */
+        public WorldFile reader(Path file, @Nullable CsvLayout csv, ImportRules rules) {
+            return switch (this) {
+                case CSV -> new CsvFile(file, csv == null ? CsvLayout.of(new CsvLayout.Nowhere()) : csv, rules);
+                case GEOJSON -> new GeoJsonFile(file, rules);
+                case GEOJSON_SEQ -> new GeoJsonSequence(file, rules);
+                case OSM_PBF -> new OsmPbfFile(file, rules);
+                case OSM_XML -> new OsmXmlFile(file, rules);
+                case OTHER -> throw new IllegalStateException("only GDAL can read " + file);
+            };
+        }
+    }
+
     private FileFormats() {}
 
     /** True if the features' properties are OpenStreetMap tags, so that categories need not be given. */
@@ -24,9 +53,26 @@ public final class FileFormats {
         return OsmPbfFile.isPbf(file) || OsmXmlFile.isOsmXml(file);
     }
 
-    /** True if the name says that it is CSV. */
-    public static boolean isNamedCsv(Path file) {
-        return file.toString().matches("(?i).*\\.[ct]sv(\\.gz)?");
+    /**
+     * Finds out the format by the file's content. Only CSV goes by the name, because nothing tells it from other text.
+     * A missing file counts as GeoJSON, whose reader reports that.
+     *
+     * @param name the name by which the user knows the file
+     */
+    public static Format detect(Path file, String name, ReadProgress progress) throws IOException {
+        if (OsmPbfFile.isPbf(file)) {
+            return Format.OSM_PBF;
+        }
+        if (OsmXmlFile.isOsmXml(file)) {
+            return Format.OSM_XML;
+        }
+        if (GeoJsonSequence.isSequence(file)) {
+            return Format.GEOJSON_SEQ;
+        }
+        if (!GeoJsonFile.isSomethingElse(file, progress)) {
+            return Format.GEOJSON;
+        }
+        return name.matches("(?is).*\\.(csv|tsv|txt)(\\.gz)?") ? Format.CSV : Format.OTHER;
     }
 
     /**
@@ -38,40 +84,16 @@ public final class FileFormats {
      */
     public static WorldFile of(Path file, @Nullable CsvLayout csv, @Nullable String layer, ImportRules rules)
             throws IOException {
-        WorldFile builtIn = builtIn(file, csv, rules);
-        if (builtIn == null) {
+        Format format = csv == null ? detect(file, file.toString(), ReadProgress.NONE) : Format.CSV;
+        if (format == Format.OTHER) {
             return GdalFile.checked(file, layer, rules);
         }
         if (layer != null) {
             throw new IOException(file + (Files.exists(file) ? " has no layers" : ": no such file"));
         }
-        return builtIn;
-    }
-
-    private static @Nullable WorldFile builtIn(Path file, @Nullable CsvLayout csv, ImportRules rules)
-            throws IOException {
-        if (csv != null) {
-            return new CsvFile(file, csv, rules);
+        if (format == Format.CSV && csv == null && !rules.moving()) {
+            throw new IOException(file + " is CSV; name its columns with 'csv' in the manifest");
         }
-        if (OsmPbfFile.isPbf(file)) {
-            return new OsmPbfFile(file, rules);
-        }
-        if (OsmXmlFile.isOsmXml(file)) {
-            return new OsmXmlFile(file, rules);
-        }
-        if (GeoJsonSequence.isSequence(file)) {
-            return new GeoJsonSequence(file, rules);
-        }
-        if (!GeoJsonFile.isSomethingElse(file)) {
-            return new GeoJsonFile(file, rules);
-        }
-        if (isNamedCsv(file)) {
-            if (rules.moving()) {
-                return new CsvFile(file, CsvLayout.of(new CsvLayout.Nowhere()), rules);
-            }
-            throw new IOException(
-                    file + " is CSV; name its columns with --lon and --lat or --wkt, or 'csv' in a manifest");
-        }
-        return null;
+        return format.reader(file, csv, rules);
     }
 }

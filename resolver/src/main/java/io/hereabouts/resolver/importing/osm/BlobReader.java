@@ -111,6 +111,17 @@ final class BlobReader implements Closeable {
         }
     }
 
+    /** The size of the blob's content in bytes, which is found without unpacking it. */
+    long contentSize() throws IOException {
+        try {
+            return Math.max(
+                    dataSize,
+                    Fileformat.Blob.parseFrom(bytes(next - dataSize, dataSize)).getRawSize());
+        } catch (InvalidProtocolBufferException e) {
+            throw malformed("not PBF: " + e.getMessage());
+        }
+    }
+
     private ByteString inflated(ByteString packed, int rawSize) throws IOException {
         if (rawSize < 0 || rawSize > MAX_BYTES) {
             throw malformed("a blob of " + rawSize + " bytes, the limit is " + MAX_BYTES);

@@ -37,6 +37,17 @@ public record OsmPbfFile(Path file, ImportRules rules) implements LocalFile {
         }
     }
 
+    /** Returns how many bytes the blocks of a PBF file have when they are unpacked. */
+    public static long unpackedSize(Path file) throws IOException {
+        try (BlobReader blobs = new BlobReader(file)) {
+            long size = 0;
+            while (blobs.next()) {
+                size += blobs.contentSize();
+            }
+            return size;
+        }
+    }
+
     /** Ids that come from a tag do not begin with {@code node/}, {@code way/} or {@code relation/}. */
     @Override
     public List<String> idPrefixes() {

@@ -1,0 +1,104 @@
+package io.hereabouts.resolver.importing.guess;
+
+import io.hereabouts.resolver.importing.CategoryRule;
+import io.hereabouts.resolver.importing.FeatureReader;
+import io.hereabouts.resolver.importing.RawFeature;
+import io.hereabouts.resolver.importing.ReadProgress;
+import io.hereabouts.resolver.importing.Shape;
+import io.hereabouts.resolver.importing.WorldFile;
+import io.hereabouts.runtime.table.TableSample;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.locationtech.jts.geom.Coordinate;
+
+/** The first features of a file, as they are before any rule is applied. Immutable. */
+record FeatureSample(List<RawFeature> features) {
+
+    static final FeatureSample EMPTY = new FeatureSample(List.of());
+
+    private static final int MAX_COLUMNS = 500;
+
+    /** The ids that Overpass and osmium give: {@code way/123} and {@code w123}. */
+    private static final Pattern OSM_ID = Pattern.compile("(node/|way/|relation/|[nwra])\\d+");
+
+    /** @throws IOException if the file cannot be opened */
+    static FeatureSample read(WorldFile file, ReadProgress progress) throws IOException {
+        List<RawFeature> features = new ArrayList<>();
+        long[] bytesRead = {0};
+        try (FeatureReader reader = file.open((bytes, of) -> {
+            bytesRead[0] = bytes;
+            progress.read(bytes, of);
+        })) {
+            try {
+                while (features.size() < TableSample.MAX_ROWS && bytesRead[0] < TableSample.MAX_BYTES) {
+                    RawFeature next = reader.nextRaw();
+                    if (next == null) {
+                        break;
+                    }
+                    features.add(next);
+                }
+            } catch (IOException e) {
+                // The import meets the same error, and reports it after the features before it.
+                return new FeatureSample(features);
+            }
+        }
+        return new FeatureSample(features);
+    }
+
+    /** The properties as a table, with the 500 most frequent ones as columns in the order of their names. */
+    TableSample table() {
+        var counts = features.stream()
+                .flatMap(feature -> feature.properties().keySet().stream())
+                .collect(Collectors.groupingBy(name -> name, Collectors.counting()));
+        List<String> columns = counts.keySet().stream()
+                .sorted((a, b) -> Long.compare(counts.getOrDefault(b, 0L), counts.getOrDefault(a, 0L)))
+                .limit(MAX_COLUMNS)
+                .sorted()
+                .toList();
+        return new TableSample(
+                columns, features.stream().map(RawFeature::properties).toList());
+    }
+
+    /** True if there are features, and none of them has an id of its own. */
+    boolean lacksIds() {
+        return !features.isEmpty() && features.stream().allMatch(feature -> feature.id() == null);
+    }
+
+    /** True if the features were exported from OpenStreetMap, and the default mapping gives most of them a category. */
+    boolean isOsm() {
+        return mostly(features, feature -> OSM_ID.matcher(String.valueOf(feature.id()))
+                        .matches())
+                && mostly(features, feature -> !CategoryRule.osmTags()
+                        .apply(feature.properties(), Shape.POINT)
+                        .isEmpty());
+    }
+
+    /** Explains why most coordinates are not longitude and latitude; empty if they may be. */
+    Optional<String> coordinateProblem() {
+        List<Coordinate> positions = features.stream()
+                .map(feature ->
+                        feature.geometry() == null ? null : feature.geometry().getCoordinate())
+                .filter(Objects::nonNull)
+                .toList();
+        if (mostly(positions, each -> Math.abs(each.x) > 360 || Math.abs(each.y) > 360)) {
+            return Optional.of("The coordinates are too large for degrees, so they are probably projected, as in UTM."
+                    + " Convert the file to WGS 84 longitude and latitude, for example with"
+                    + " 'ogr2ogr -s_srs EPSG:CODE -t_srs EPSG:4326'.");
+        }
+        if (mostly(positions, each -> Math.abs(each.x) <= 90 && Math.abs(each.y) > 90)) {
+            return Optional.of("Longitude and latitude seem to be swapped, because most latitudes are beyond 90°."
+                    + " Exchange the two columns. In GeoJSON and WKT, the longitude must come first.");
+        }
+        return Optional.empty();
+    }
+
+    private static <T> boolean mostly(List<T> items, Predicate<T> test) {
+        return 2 * items.stream().filter(test).count() > items.size();
+    }
+}

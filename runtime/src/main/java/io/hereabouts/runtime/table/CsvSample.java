@@ -1,0 +1,118 @@
+package io.hereabouts.runtime.table;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first rows of a CSV file with a header, and the encoding and separator with which they were read. Immutable.
+ *
+ * @param table the rows that have as many values as the header
+ */
+public record CsvSample(Charset encoding, char separator, TableSample table) {
+
+    private static final int MAX_COLUMNS = 2_000;
+    private static final int MAX_ENCODING_SEARCH_BYTES = 128 << 20;
+
+    /** What Excel writes in Western countries. It has all printable characters of ISO 8859-1. */
+    private static final Charset WINDOWS = Charset.forName("windows-1252");
+
+    /**
+     * Reads the beginning of a file. The guessed separator is the comma, semicolon, tab or vertical bar that gives the
+     * most rows as many values as the header has.
+     *
+     * @param in the uncompressed file, which the caller closes
+     * @param encoding null to guess it
+     * @param separator null to guess it
+     * @throws IOException if the file cannot be read, or has more than 2,000 columns
+     */
+    public static CsvSample read(InputStream in, @Nullable Charset encoding, @Nullable Character separator)
+            throws IOException {
+        byte[] head = in.readNBytes(TableSample.MAX_BYTES);
+        Charset charset = encoding == null ? guessEncoding(head, in) : encoding;
+        String text = new String(head, charset).replaceFirst("^\uFEFF", "");
+        // the limit has probably cut the last line
+        String lines = head.length < TableSample.MAX_BYTES ? text : text.substring(0, text.lastIndexOf('\n') + 1);
+        CsvSample best = Collections.max(
+                (separator == null ? Stream.of(',', ';', '\t', '|') : Stream.of(separator))
+                        .map(each -> new CsvSample(charset, each, parse(lines, each)))
+                        .toList(),
+                Comparator.comparing((CsvSample each) -> each.table.columns().size() > 1)
+                        .thenComparing(each -> each.table.rows().size())
+                        .thenComparing(each -> each.table.columns().size()));
+        if (best.table.columns().size() > MAX_COLUMNS) {
+            throw new IOException("the header has more than " + MAX_COLUMNS + " columns");
+        }
+        return best;
+    }
+
+    /** A byte order mark decides, or else the first character beyond ASCII, which may come long after the sample. */
+    private static Charset guessEncoding(byte[] head, InputStream rest) throws IOException {
+        if (head.length >= 2 && ((head[0] == -1 && head[1] == -2) || (head[0] == -2 && head[1] == -1))) {
+            return UTF_16;
+        }
+        InputStream in = new SequenceInputStream(new ByteArrayInputStream(head), rest);
+        for (int searched = 0; searched < MAX_ENCODING_SEARCH_BYTES; ) {
+            byte[] block = in.readNBytes(1 << 16);
+            for (int i = 0; i < block.length; i++) {
+                if (block[i] < 0) {
+                    byte[] character =
+                            new SequenceInputStream(new ByteArrayInputStream(block, i, block.length), in).readNBytes(4);
+                    return new String(character, UTF_8).charAt(0) == '\uFFFD' ? WINDOWS : UTF_8;
+                }
+            }
+            if (block.length == 0) {
+                break;
+            }
+            searched += block.length;
+        }
+        return UTF_8;
+    }
+
+    private static TableSample parse(String text, char separator) {
+        CSVFormat format = CSVFormat.RFC4180
+                .builder()
+                .setDelimiter(separator)
+                .setIgnoreEmptyLines(true)
+                .setTrailingData(true)
+                .setLenientEof(true)
+                .get();
+        try (CSVParser parser = CSVParser.parse(text, format)) {
+            Iterator<CSVRecord> records = parser.iterator();
+            List<String> header = records.hasNext() ? records.next().toList() : List.of();
+            List<Map<String, String>> rows = new ArrayList<>();
+            while (records.hasNext() && rows.size() < TableSample.MAX_ROWS) {
+                CSVRecord record = records.next();
+                if (record.size() == header.size()) {
+                    Map<String, String> row = new HashMap<>();
+                    for (int i = 0; i < header.size(); i++) {
+                        row.put(header.get(i), record.get(i));
+                    }
+                    rows.add(row);
+                }
+            }
+            return new TableSample(
+                    header.stream().filter(name -> !name.isBlank()).toList(), rows);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a lenient parser failed on text in memory", e);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.hereabouts.runtime.table;
+
+import java.text.Normalizer;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Reads the names of columns and files as words. Stateless. */
+public final class Names {
+
+    private static final Pattern WORD_BOUNDARY =
+            Pattern.compile("[^\\p{L}\\d]+|(?<=\\p{Ll})(?=\\p{Lu})|(?<=\\p{L})(?=\\d)");
+    private static final int MAX_NOUN_LENGTH = 60;
+
+    private Names() {}
+
+    /**
+     * Returns what a file calls its rows, in the singular and without date and extensions: {@code bus} for
+     * {@code buses-2017-03-21.csv.gz}. The result is valid as one level of a category or of a topic name.
+     */
+    public static String nounOfFile(String fileName) {
+        String stem = Normalizer.normalize(fileName, Normalizer.Form.NFC)
+                .toLowerCase(Locale.ROOT)
+                .replaceFirst("^.*[/\\\\]", "")
+                .replaceFirst("(\\.[a-z]+){1,3}$", "")
+                .replaceFirst("\\d{4}[-_.]?\\d\\d.*| \\(\\d+\\)$", "")
+                .replaceAll("[^\\p{L}\\d&&[^\\x{10000}-\\x{10FFFF}]]+", "-");
+        String noun = stem.substring(0, Math.min(stem.length(), MAX_NOUN_LENGTH))
+                .replaceAll("^-|-$", "")
+                .replaceFirst("(?<=\\p{L}{2})ies$", "y")
+                .replaceFirst("(?<=bus|ss|x|ch|sh)es$|(?<=\\p{L}{2}[^siu-])s$", "");
+        return noun.isEmpty() ? "entity" : noun;
+    }
+
+    /**
+     * Returns the words of a column's name in lower case and without accents: {@code lange}, {@code wgs} and
+     * {@code 84} for {@code LÄNGE (WGS84)}. Of a JSON Pointer, only the last segment counts.
+     */
+    static List<String> words(String column) {
+        String name = column.startsWith("/") ? column.substring(column.lastIndexOf('/') + 1) : column;
+        String plain = Normalizer.normalize(name, Normalizer.Form.NFD).replaceAll("\\p{M}", "");
+        return WORD_BOUNDARY
+                .splitAsStream(plain)
+                .filter(word -> !word.isEmpty())
+                .map(word -> word.toLowerCase(Locale.ROOT))
+                .toList();
+    }
+}

@@ -1,0 +1,163 @@
+package io.hereabouts.runtime.table;
+
+import io.hereabouts.model.text.Decimals;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The first rows of a table: CSV rows, JSON objects, or the properties of GeoJSON features. Guesses what the columns
+ * mean. A column's name suggests a meaning, and the column's values have to confirm it. Immutable.
+ *
+ * @param columns the names of the columns
+ * @param rows the values of each row by column; a row may lack columns
+ */
+public record TableSample(List<String> columns, List<Map<String, String>> rows) {
+
+    /** A sample ends after this many rows. */
+    public static final int MAX_ROWS = 10_000;
+
+    /** A sample ends after this many bytes of its file. */
+    public static final int MAX_BYTES = 2 << 20;
+
+    private static final Pattern WKT =
+            Pattern.compile("(?i)(SRID=\\d+;)?\\s*(MULTI)?(POINT|LINESTRING|POLYGON)\\s*[ZM]*\\s*\\(");
+    private static final Pattern DECIMAL_COMMA = Pattern.compile("[+-]?\\d+,\\d+");
+    private static final Pattern DIGITS = Pattern.compile("\\d+");
+
+    /** Words for the things that publish. Such a word names the entity better than the id of its route or trip. */
+    private static final String PUBLISHERS =
+            "entity vehicle veh device sensor detector tracker asset station bus vessel mmsi imei";
+
+    private static final String IDS = "id uuid guid key fid gid objectid code ref nr number";
+
+    /** The columns of a point's coordinates. */
+    public record LonLat(String lon, String lat) {}
+
+    public TableSample {
+        columns = List.copyOf(columns);
+        rows = List.copyOf(rows);
+    }
+
+    /** Finds the columns of the coordinates. Projected ones are found too, so that the caller can say what is wrong. */
+    public Optional<LonLat> lonLat() {
+        Optional<String> lon =
+                numeric("longitude lon lng long langengrad laengengrad x easting rechtswert lange laenge");
+        Optional<String> lat = numeric("latitude lat breitengrad y northing hochwert breite");
+        return lon.isEmpty() || lat.isEmpty() || lon.equals(lat)
+                ? Optional.empty()
+                : Optional.of(new LonLat(lon.get(), lat.get()));
+    }
+
+    /** Finds a column of geometries in well-known text, whatever its name is. */
+    public Optional<String> wkt() {
+        return columns.stream()
+                .filter(column -> mostly(column, value -> WKT.matcher(value).lookingAt()))
+                .findFirst();
+    }
+
+    /** Finds the id in a table with one row for each entity. Prefers a column without any duplicate. */
+    public Optional<String> uniqueId() {
+        List<String> candidates = Stream.concat(
+                        named(IDS + " " + PUBLISHERS).filter(this::mayIdentify),
+                        named("name").filter(column -> values(column).noneMatch(value -> value.contains(" "))))
+                .toList();
+        return Stream.of(1.0, 0.9)
+                .flatMap(share -> candidates.stream()
+                        .filter(column -> values(column).distinct().count() >= Math.max(1, share * rows.size())))
+                .findFirst();
+    }
+
+    /** Finds the id of the entity in a table of readings, which has many rows for each entity. */
+    public Optional<String> publisherId() {
+        return named(PUBLISHERS + " " + IDS + " name")
+                .filter(column -> mayIdentify(column) || Names.words(column).contains("name"))
+                .filter(this::isFilled)
+                .findFirst();
+    }
+
+    /**
+     * Returns what to put before the ids of a column: {@code stop/} for the numbers in {@code stop_id}. Only plain
+     * numbers get a prefix, because the numbers of two files would collide. Other ids get the empty string.
+     *
+     * @param noun what the rows are, in case the column's name does not say it
+     */
+    public String idPrefix(String column, String noun) {
+        if (!mostly(column, DIGITS.asMatchPredicate())) {
+            return "";
+        }
+        List<String> words = Names.words(column);
+        boolean saysWhat = !words.isEmpty() && !isAmong(words.get(0), IDS + " name object osm");
+        return (saysWhat ? words.get(0) : noun) + "/";
+    }
+
+    /** True if some column has numbers such as {@code 13,4}. */
+    public boolean hasDecimalComma() {
+        return columns.stream().anyMatch(this::hasDecimalComma);
+    }
+
+    /** True if the column has numbers such as {@code 13,4}. */
+    public boolean hasDecimalComma(String column) {
+        return values(column).anyMatch(DECIMAL_COMMA.asMatchPredicate()) && mostly(column, TableSample::isNumber);
+    }
+
+    /**
+     * Returns the columns whose names have one of these words, the best match first. A name that is just the word comes
+     * before a longer name, and an earlier word before a later one.
+     *
+     * @param words in lower case, separated by spaces
+     */
+    public Stream<String> named(String words) {
+        List<List<String>> names = columns.stream().map(Names::words).toList();
+        Stream.Builder<String> found = Stream.builder();
+        for (String word : words.split(" ", -1)) {
+            for (boolean whole : List.of(true, false)) {
+                for (int i = 0; i < names.size(); i++) {
+                    if (names.get(i).contains(word) && whole == (names.get(i).size() == 1)) {
+                        found.add(columns.get(i));
+                    }
+                }
+            }
+        }
+        return found.build().distinct();
+    }
+
+    /** Returns the values of a column without surrounding white space, and leaves out the empty ones. */
+    public Stream<String> values(String column) {
+        return rows.stream().map(row -> row.getOrDefault(column, "").strip()).filter(value -> !value.isEmpty());
+    }
+
+    /** True if more than half of the column's values pass the test, so that some bad rows do not spoil a guess. */
+    public boolean mostly(String column, Predicate<String> test) {
+        return 2 * values(column).filter(test).count() > values(column).count();
+    }
+
+    /** True if nine of ten rows have a value in the column. */
+    public boolean isFilled(String column) {
+        return values(column).count() >= Math.max(1, 0.9 * rows.size());
+    }
+
+    /** True for a number with a decimal point or a decimal comma. */
+    public static boolean isNumber(String value) {
+        return Decimals.isDecimal(value.replace(',', '.'));
+    }
+
+    /** True for names such as {@code vehicle} and {@code vehicle_id}, but not for {@code vehicle_count}. */
+    private boolean mayIdentify(String column) {
+        List<String> words = Names.words(column);
+        return words.size() == 1 || words.stream().anyMatch(word -> isAmong(word, IDS));
+    }
+
+    private Optional<String> numeric(String words) {
+        return named(words)
+                .filter(column -> mostly(column, TableSample::isNumber))
+                .findFirst();
+    }
+
+    private static boolean isAmong(String word, String words) {
+        return List.of(words.split(" ", -1)).contains(word);
+    }
+}
