@@ -13,6 +13,7 @@ import io.hereabouts.replay.InvalidFileException;
 import io.hereabouts.replay.InvalidMappingException;
 import io.hereabouts.replay.LineFormat;
 import io.hereabouts.replay.Mapping;
+import io.hereabouts.replay.MappingGuess;
 import io.hereabouts.replay.PaceClock;
 import io.hereabouts.replay.PublicationSink;
 import io.hereabouts.replay.PublicationSink.SinkFailedException;
@@ -31,6 +32,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +78,11 @@ public final class ReplayCommand implements Callable<Integer> {
     private @Nullable Path mapping;
 
     @Option(
+            names = "--guess-mapping",
+            description = "print a mapping that is guessed from the first file, and publish nothing")
+    private boolean guessMapping;
+
+    @Option(
             names = "--mqtt",
             paramLabel = "HOST:PORT",
             description = "publish through this edge, MQTT 5 at QoS 1, instead of straight to Kafka")
@@ -95,6 +102,10 @@ public final class ReplayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (guessMapping) {
+            printGuessedMapping(files.get(0));
+            return 0;
+        }
         ReplayConfig config = replay.config(files, mapping());
         Thread self = Thread.currentThread();
         ShutdownHook shutdown = ShutdownHook.onSignal(self::interrupt);
@@ -113,6 +124,21 @@ public final class ReplayCommand implements Callable<Integer> {
             throw new FailedException(String.valueOf(e.getMessage()));
         } finally {
             shutdown.complete();
+        }
+    }
+
+    private void printGuessedMapping(Path file) throws InputException {
+        if (mapping != null) {
+            throw new InputException("--mapping and --guess-mapping: expected one of them");
+        }
+        try {
+            MappingGuess guess = MappingGuess.of(file, ZoneId.systemDefault());
+            spec.commandLine().getOut().println(guess.json());
+            guess.doubts().forEach(doubt -> spec.commandLine().getErr().println("note: " + doubt));
+        } catch (InvalidFileException e) {
+            throw new InputException(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw InputException.unreadable(file.toString(), e);
         }
     }
 
@@ -167,7 +193,8 @@ public final class ReplayCommand implements Callable<Integer> {
 
     private Mapping mapping() throws InputException {
         if (mapping == null && files.stream().anyMatch(file -> LineFormat.of(file) != LineFormat.GPX)) {
-            throw new InputException("--mapping: is required unless all files are GPX (.gpx)");
+            throw new InputException(
+                    "--mapping: is required unless all files are GPX (.gpx); --guess-mapping prints one to begin with");
         }
         try {
             return mapping == null ? Mapping.gpx() : Mapping.load(mapping);

@@ -1,0 +1,198 @@
+package io.hereabouts.replay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.hereabouts.runtime.table.CsvSample;
+import io.hereabouts.runtime.table.Names;
+import io.hereabouts.runtime.table.TableSample;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A mapping that is guessed from the first rows of a CSV or NDJSON file. Immutable.
+ *
+ * @param json the mapping as {@link Mapping#parse} reads it, with one key on each line
+ * @param doubts what the user should check, in whole sentences
+ */
+public record MappingGuess(String json, List<String> doubts) {
+
+    /**
+     * Looks at a file, which may be gzipped.
+     *
+     * @param zone the time zone to assume for times without an offset
+     * @throws InvalidFileException if no column seems to hold times, or the file is GPX, which needs no mapping
+     */
+    public static MappingGuess of(Path file, ZoneId zone) throws IOException {
+        if (LineFormat.of(file) == LineFormat.GPX) {
+            throw new InvalidFileException(file, "is GPX, which needs no mapping");
+        }
+        ObjectNode notation = JsonNodeFactory.instance.objectNode();
+        TableSample table = sample(file, notation);
+        TimeGuess time = TimeGuess.of(table)
+                .orElseThrow(() -> new InvalidFileException(
+                        file,
+                        "no column with times was recognized among " + table.columns()
+                                + "; write the mapping by hand, see docs/guides/replay.md"));
+        ObjectNode mapping = JsonNodeFactory.instance.objectNode();
+        List<String> doubts = new ArrayList<>();
+        Set<String> used = new HashSet<>(time.columns());
+
+        putEntity(mapping, table, file, doubts).ifPresent(used::add);
+        putTime(mapping.putObject("time"), time, zone, doubts);
+        table.lonLat().ifPresent(columns -> {
+            mapping.putObject("location")
+                    .put("lon", columns.lon().strip())
+                    .put("lat", columns.lat().strip());
+            used.addAll(List.of(columns.lon(), columns.lat()));
+        });
+        List<String> others = table.columns().stream()
+                .filter(column -> !used.contains(column))
+                .toList();
+        // a payload needs at least one column, also in a file of nothing but positions
+        putPayload(mapping.putObject("payload"), others.isEmpty() ? table.columns() : others);
+        mapping.setAll(notation);
+
+        String json = format(mapping);
+        try {
+            Mapping.parse(json);
+        } catch (InvalidMappingException e) {
+            throw new InvalidFileException(file, "cannot be replayed as it is: " + e.getMessage());
+        }
+        return new MappingGuess(json, List.copyOf(doubts));
+    }
+
+    /** Reads the first rows, and adds the keys that say how the file is written to {@code notation}. */
+    private static TableSample sample(Path file, ObjectNode notation) throws IOException {
+        try (InputStream raw = Files.newInputStream(file);
+                InputStream in = ByteLines.unpacked(raw)) {
+            String head = new String(in.readNBytes(TableSample.MAX_BYTES), UTF_8).replace("\uFEFF", "");
+            if (head.stripLeading().startsWith("{")) {
+                notation.put("format", "ndjson");
+                return jsonSample(head);
+            }
+        }
+        try (InputStream raw = Files.newInputStream(file);
+                InputStream in = ByteLines.unpacked(raw)) {
+            CsvSample csv = CsvSample.read(in, null, null);
+            if (csv.separator() != ',') {
+                notation.put("separator", String.valueOf(csv.separator()));
+            }
+            if (!csv.encoding().equals(UTF_8)) {
+                notation.put("encoding", csv.encoding().name());
+            }
+            // between commas, a quoted "1,234" is more likely to be a thousand
+            if (csv.separator() != ',' && csv.table().hasDecimalComma()) {
+                notation.put("decimal", ",");
+            }
+            return csv.table();
+        }
+    }
+
+    private static TableSample jsonSample(String text) {
+        JsonParser parser = new JsonParser();
+        Set<String> columns = new LinkedHashSet<>();
+        List<Map<String, String>> rows = new ArrayList<>();
+        for (String line : text.lines().limit(TableSample.MAX_ROWS).toList()) {
+            Map<String, String> row = new LinkedHashMap<>();
+            try {
+                flatten("", ((JsonRow) parser.parse(line)).object(), row);
+            } catch (BadLineException e) {
+                // the replay reports this line, and the other lines are enough for a guess
+                continue;
+            }
+            columns.addAll(row.keySet());
+            rows.add(row);
+        }
+        return new TableSample(List.copyOf(columns), rows);
+    }
+
+    /** Names a top-level field by its name, and a nested field by its JSON Pointer (RFC 6901). */
+    private static void flatten(String parent, JsonNode object, Map<String, String> row) {
+        object.forEachEntry((name, value) -> {
+            String pointer = parent + "/" + name.replace("~", "~0").replace("/", "~1");
+            if (value.isObject()) {
+                flatten(pointer, value, row);
+            } else {
+                row.put(
+                        parent.isEmpty() && !name.startsWith("/") ? name : pointer,
+                        value.isNull() ? "" : value.asText());
+            }
+        });
+    }
+
+    /** Returns the column of the entity's id; empty if the file's name stands in for it. */
+    private static Optional<String> putEntity(ObjectNode mapping, TableSample table, Path file, List<String> doubts) {
+        String noun = Names.nounOfFile(FileColumns.bareName(file));
+        Optional<String> column = table.publisherId();
+        if (column.isEmpty()) {
+            doubts.add("No column with the entity's id was recognized, so each file is one entity.");
+            mapping.put("fileName", "(?<file>.+?)(\\.\\w+)?")
+                    .put("entity", "{file}")
+                    .put("topic", "readings/{file}");
+            return column;
+        }
+        String id = "{" + column.get().strip() + "}";
+        String prefix = table.idPrefix(column.get(), noun);
+        mapping.put("entity", prefix + id).put("topic", (prefix.isEmpty() ? noun + "/" : prefix) + id);
+        return column;
+    }
+
+    private static void putTime(ObjectNode json, TimeGuess time, ZoneId zone, List<String> doubts) {
+        time.columns().stream().map(String::strip).forEach(json.putArray("columns")::add);
+        json.put("format", time.format());
+        if (!time.format().startsWith("epoch")) {
+            json.put("zone", time.isLocal() ? zone.getId() : "UTC");
+        }
+        if (time.isLocal()) {
+            doubts.add("The times have no offset from UTC. Check \"zone\": " + zone + " is only this computer's zone.");
+        }
+        if (time.isAmbiguous()) {
+            doubts.add("The dates could also have the month first. Check \"format\".");
+        }
+    }
+
+    /** Of nested fields with the same name, only the first is sent, because they would have the same key. */
+    private static void putPayload(ObjectNode json, List<String> columns) {
+        Set<String> keys = new HashSet<>();
+        columns.stream()
+                .map(String::strip)
+                .filter(column -> keys.add(PayloadForm.Json.key(column)))
+                .forEach(json.putArray("columns")::add);
+        if (!keys.contains("time")) {
+            json.put("time", "time");
+        }
+    }
+
+    private static String format(ObjectNode mapping) {
+        return members(mapping, "{\n  ", ",\n  ", "\n}");
+    }
+
+    private static String inline(JsonNode value) {
+        if (value.isArray()) {
+            return value.valueStream().map(MappingGuess::inline).collect(Collectors.joining(", ", "[", "]"));
+        }
+        return value.isObject() ? members(value, "{", ", ", "}") : value.toString();
+    }
+
+    private static String members(JsonNode object, String before, String between, String after) {
+        return object.propertyStream()
+                .map(member -> TextNode.valueOf(member.getKey()) + ": " + inline(member.getValue()))
+                .collect(Collectors.joining(between, before, after));
+    }
+}
