@@ -55,7 +55,9 @@ public final class Console implements AutoCloseable, HealthCheck {
                 routes.enforce("/api", new ApiDefinition("openapi.json"));
                 IndexedWorld indexed =
                         new IndexedWorld(world, Runtime.getRuntime().maxMemory() / 3);
-                new EntitiesApi(world, indexed, changes).addTo(routes);
+                EntitiesApi entities = new EntitiesApi(world, indexed, changes);
+                entities.addTo(routes);
+                started.add(new UploadsApi(world, entities::apply)).addTo(routes);
                 new TilesApi(indexed).addTo(routes);
                 config.backgroundTiles().ifPresent(template -> new BackgroundApi(template).addTo(routes));
                 new ResolveApi(world, indexed, config.descriptors()).addTo(routes);

@@ -168,7 +168,8 @@ final class EntitiesApi {
         return world.entity(id).orElseThrow(() -> new HttpStatusException(404, "unknown entity '" + id + "'"));
     }
 
-    private synchronized void apply(ChangeSet change) throws WorldUnavailableException, InterruptedException {
+    /** Makes one world version, after any other change that this console is making. */
+    synchronized void apply(ChangeSet change) throws WorldUnavailableException, InterruptedException {
         changes.apply(change);
         indexed.changed();
     }

@@ -81,7 +81,8 @@ final class IndexedWorld {
         }
     }
 
-    private static long bytes(PhysicalEntity entity) {
+    /** Estimates the memory that an entity takes. */
+    static long bytes(PhysicalEntity entity) {
         return ENTITY_BYTES
                 + (long) VERTEX_BYTES * entity.geometry().getNumPoints()
                 + (long) PROPERTY_BYTES * entity.properties().values().size();

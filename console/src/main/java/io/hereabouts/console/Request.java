@@ -126,14 +126,26 @@ final class Request {
         }
     }
 
-    /** The body; the limit holds for a chunked one too. */
-    static String text(Context http, int maxBytes) {
+    /** The body as it was sent. */
+    byte[] bytes() {
+        return bytes(http, MAX_BODY_BYTES);
+    }
+
+    /** The limit holds for a chunked body too. */
+    private static byte[] bytes(Context http, int maxBytes) {
         byte[] body = (byte[]) http.req().getAttribute(BufferingHandler.BODY);
         if (body.length > maxBytes) {
             throw new HttpStatusException(413, "body: is larger than " + maxBytes + " bytes");
         }
+        return body;
+    }
+
+    /** The body as text in UTF-8. */
+    static String text(Context http, int maxBytes) {
         try {
-            return UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
+            return UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(bytes(http, maxBytes)))
+                    .toString();
         } catch (CharacterCodingException e) {
             throw new HttpStatusException(400, "body: is not UTF-8");
         }

@@ -22,8 +22,10 @@ class MappingGuessTest {
     void shouldTakeTheVehicleAndNotItsRouteAsTheEntity() throws IOException {
         MappingGuess guess = guess(
                 "buses.csv",
-                "route_id,vehicle_id,timestamp,speed,latitude,longitude\n"
-                        + "1,2619,2017-03-21T00:00:31-05:00,17.4,30.19,-97.77\n");
+                """
+                route_id,vehicle_id,timestamp,speed,latitude,longitude
+                1,2619,2017-03-21T00:00:31-05:00,17.4,30.19,-97.77
+                """);
 
         assertThat(guess.json())
                 .isEqualTo(

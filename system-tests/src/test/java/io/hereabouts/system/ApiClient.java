@@ -51,10 +51,14 @@ final class ApiClient {
      * @param body JSON with single quotes
      */
     HttpResponse<InputStream> send(String method, String path, String body) throws Exception {
+        return send(method, path, body.replace('\'', '"').getBytes(UTF_8));
+    }
+
+    HttpResponse<InputStream> send(String method, String path, byte[] body) throws Exception {
         return HTTP.send(
                 HttpRequest.newBuilder(console.resolve("/api/" + path).normalize())
                         .headers(headers)
-                        .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+                        .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofInputStream());
     }

@@ -1,5 +1,6 @@
 package io.hereabouts.system;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +18,7 @@ import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.StalledConnections;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -25,12 +27,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -153,6 +157,97 @@ class HttpApiIT {
         reader.expect(403, "PATCH", path, "{}");
         assertThat(reader.expect(200, "GET", path, "")).isEqualTo(named);
         writer.expect(204, "DELETE", path, "");
+    }
+
+    @Test
+    void shouldChangeTheWorldOnlyWhenAnUploadIsImported() throws Exception {
+        writer.expect(200, "PUT", "entities/stop%2F1", POINT);
+        JsonNode before = reader.expect(200, "GET", "world", "");
+        String stops = "stop_id;stop_name;stop_lat;stop_lon\n1;Süd;30,2;-97,7\n2;Ost;30,3;-97,6\n3;West;north;-97,5\n";
+        String upload = upload("stops.csv.gz", gzip(stops.getBytes(ISO_8859_1), 1));
+
+        JsonNode preview = writer.expect(200, "POST", upload + "/preview", "{}");
+        String swapped = "{'lon':'stop_lat','lat':'stop_lon'}";
+        assertThat(writer.expect(200, "POST", upload + "/preview", swapped)
+                        .path("problem")
+                        .asText())
+                .contains("swapped");
+        writer.expect(422, "POST", upload + "/import", swapped);
+
+        assertThat(preview.at("/outcome/added").asInt()).isOne();
+        assertThat(preview.at("/outcome/replaced").asInt()).isOne();
+        assertThat(preview.at("/outcome/rejections").toString()).contains("line 4", "is not a number: 'north'");
+        assertThat(preview.path("features")).hasSize(2);
+        assertThat(writer.expect(200, "GET", upload, "").path("step").asText()).isEqualTo("reading");
+        assertThat(reader.expect(200, "GET", "world", "")).isEqualTo(before);
+
+        assertThat(writer.expect(
+                        200, "POST", upload + "/import", preview.path("options").toString()))
+                .isEqualTo(preview.path("outcome"));
+
+        assertThat(reader.expect(200, "GET", "world", "").path("version").asLong())
+                .isEqualTo(before.path("version").asLong() + 1);
+        assertThat(reader.expect(200, "GET", "entities/stop%2F1", "")
+                        .path("name")
+                        .asText())
+                .isEqualTo("Süd");
+        writer.expect(404, "GET", upload, "");
+        writer.expect(204, "DELETE", "entities/stop%2F1", "");
+        writer.expect(204, "DELETE", "entities/stop%2F2", "");
+    }
+
+    @Test
+    void shouldLimitUploadsToTheirWriterAndInSize() throws Exception {
+        String announcement = "{'name':'a.csv','size':4}";
+        new ApiClient(console, "Accept", "*/*").expect(401, "POST", "uploads", announcement);
+        reader.expect(403, "POST", "uploads", announcement);
+        writer.expect(413, "POST", "uploads", "{'name':'a.csv','size':%d}".formatted((128 << 20) + 1));
+        String upload = "uploads/"
+                + writer.expect(200, "POST", "uploads", announcement).path("id").asText();
+        reader.expect(403, "PATCH", upload, "a,b");
+        as("idle").expect(404, "PATCH", upload, "a,b");
+        writer.expect(413, "PATCH", upload, "a,b,c");
+        writer.expect(409, "PATCH", upload + "?offset=1", "a,b");
+        writer.expect(409, "POST", upload + "/preview", "{}");
+
+        byte[] spaces = " ".repeat(1 << 20).getBytes(UTF_8);
+        writer.expect(413, "POST", upload("bomb.json", gzip(spaces, 129)) + "/preview", "{}");
+        writer.expect(422, "POST", upload("twice.json", gzip(gzip(spaces, 1), 1)) + "/preview", "{}");
+        String hugeFeature = "{\"features\":[[" + " ".repeat(9 << 20) + "]]}";
+        assertThat(error(writer.expect(
+                        413, "POST", upload("a.json", gzip(hugeFeature.getBytes(UTF_8), 1)) + "/preview", "{}")))
+                .contains("more than 8 MiB");
+        String tangled = "id;wkt\na;" + HostileGeometries.zigzag(2_200);
+        assertThat(writer.expect(200, "POST", upload("a.csv", tangled.getBytes(UTF_8)) + "/preview", "{'repair':true}")
+                        .at("/outcome/rejections/0/reason")
+                        .asText())
+                .contains("too complex");
+        // a user's fifth upload has displaced the first
+        writer.expect(404, "GET", upload, "");
+    }
+
+    @Test
+    void shouldReadNoOtherFileThanTheUpload() throws Exception {
+        JsonNode before = reader.expect(200, "GET", "world", "");
+        Path secret = Files.writeString(directory.resolve("secret.csv"), "id,WKT\nhunter2,POINT (1 2)\n");
+        String vrt = "<OGRVRTDataSource><OGRVRTLayer name=\"secret\"><SrcDataSource>" + secret
+                + "</SrcDataSource><LayerSRS>WGS84</LayerSRS></OGRVRTLayer></OGRVRTDataSource>";
+        String xxe = "<!DOCTYPE osm [<!ENTITY x SYSTEM \"" + secret.toUri() + "\">]>"
+                + "<osm><remark>runtime error &x;</remark></osm>";
+
+        writer.expect(415, "POST", upload("a.vrt", vrt.getBytes(UTF_8)) + "/import", "{}");
+        writer.expect(415, "POST", upload("a.geojson", vrt.getBytes(UTF_8)) + "/preview", "{}");
+        assertThat(error(writer.expect(422, "POST", upload("a.osm", xxe.getBytes(UTF_8)) + "/import", "{}")))
+                .startsWith("a.osm")
+                .doesNotContain("hunter2");
+        String named = upload(secret.toString(), "a,b\n1,2\n".getBytes(UTF_8));
+        assertThat(writer.expect(200, "POST", named + "/preview", "{}").path("columns"))
+                .hasToString("[\"a\",\"b\"]");
+        writer.expect(400, "POST", named + "/preview", "{'osm-mapping':'" + secret + "'}");
+        writer.expect(204, "DELETE", named, "");
+
+        assertThat(secret).content().contains("hunter2");
+        assertThat(reader.expect(200, "GET", "world", "")).isEqualTo(before);
     }
 
     @Test
@@ -371,6 +466,33 @@ class HttpApiIT {
             writer.expect(204, "POST", "publish", "{'topic':'open/d','entity':'gate/1','payload':'served'}");
             reader.line(stream, "served");
         }
+    }
+
+    /** Uploads a file in two parts, and returns the path of the upload. */
+    private static String upload(String name, byte[] content) throws Exception {
+        String announcement = "{'name':'%s','size':%d}".formatted(name, content.length);
+        String path = "uploads/"
+                + writer.expect(200, "POST", "uploads", announcement).path("id").asText();
+        int half = content.length / 2;
+        assertThat(writer.send("PATCH", path, Arrays.copyOf(content, half)).statusCode())
+                .isEqualTo(204);
+        assertThat(writer.send("PATCH", path + "?offset=" + half, Arrays.copyOfRange(content, half, content.length))
+                        .statusCode())
+                .isEqualTo(204);
+        return path;
+    }
+
+    /** A gzip file that holds the content so many times. */
+    private static byte[] gzip(byte[] content, int times) throws IOException {
+        var member = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(member)) {
+            out.write(content);
+        }
+        var file = new ByteArrayOutputStream();
+        for (int i = 0; i < times; i++) {
+            member.writeTo(file);
+        }
+        return file.toByteArray();
     }
 
     private static String error(JsonNode answer) {

@@ -9,8 +9,8 @@ export const session = {};
 /** Fails with an Error that has the reason and, for a descriptor, the JSON `path` of what is wrong. */
 export async function request(method, path, body, signal, headers) {
     const json =
-        body === undefined
-            ? { headers }
+        body === undefined || body instanceof Blob
+            ? { body, headers }
             : { body: JSON.stringify(body), headers: { ...headers, 'Content-Type': 'application/json' } };
     const response = await fetch(`api/${path}`, { method, signal, ...json }).catch(() => {
         throw new Error('The console does not answer. Check that it is running.');

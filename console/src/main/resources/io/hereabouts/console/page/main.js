@@ -35,7 +35,9 @@ async function start() {
         textContent: session.authenticated ? 'Log out' : 'Log in',
         onclick: () => (!session.authenticated ? login() : send('DELETE', 'session').finally(() => location.reload())),
     });
-    await Promise.all(['now', 'world', 'builder', 'live', 'operations'].map((view) => import(`./${view}.js`)));
+    await Promise.all(
+        ['now', 'world', 'import', 'builder', 'live', 'operations'].map((view) => import(`./${view}.js`)),
+    );
     nav.hidden = false;
 }
 

@@ -104,7 +104,7 @@ function render() {
             ? childrenOf('').map(branch)
             : h(
                   'p.empty',
-                  'The world is empty. Add a GeoJSON, CSV or OpenStreetMap file with ',
+                  'The world is empty. Drop a CSV, GeoJSON or OpenStreetMap file on this page, or run ',
                   h('code', 'hereabouts world import FILE'),
                   '. Geofences work without one.',
               ),

@@ -1,0 +1,418 @@
+// Imports a file that is dropped on the page or chosen in the World view. The file is uploaded once, and previewed
+// again after each correction of the options. The world changes only when the user presses Import.
+
+import { get, post, send, session } from './api.js';
+import { $, count, fill, h, number } from './dom.js';
+import { fitDegrees, geoJson, map, overlay } from './map.js';
+import { state, update, watch } from './state.js';
+
+/** Reverse proxies commonly refuse a request of more than 1 MB. */
+const PART_BYTES = 1_000_000;
+const TYPING_MILLIS = 300;
+const STEPS = { receiving: 'Uploading', reading: 'Reading', writing: 'Writing to the world' };
+const SEPARATORS = { ',': 'Comma', ';': 'Semicolon', tab: 'Tab', '|': 'Vertical bar' };
+const ENCODINGS = { 'UTF-8': 'UTF-8', 'windows-1252': 'Latin-1 (Windows)', 'UTF-16': 'UTF-16' };
+const FORMATS = {
+    csv: 'CSV',
+    geojson: 'GeoJSON',
+    'geojson-seq': 'GeoJSON sequence',
+    'osm-pbf': 'OpenStreetMap',
+    'osm-xml': 'OpenStreetMap',
+};
+
+const showOnMap = overlay(20);
+const heading = h('div.row');
+const form = h('div.stack');
+const findings = h('div.stack');
+const status = h('p.hint', { role: 'status' });
+const bar = h('progress', { ariaLabel: 'Progress of the import', hidden: true });
+const failure = h('p.error', { role: 'alert' });
+const confirm = h('button.primary', { ariaLabel: 'Import', onclick: importNow });
+const dismiss = h('button', { onclick: close });
+const panel = h(
+    'aside.left.stack',
+    { id: 'import', ariaLabel: 'Import a file', tabIndex: -1, hidden: true },
+    heading,
+    form,
+    findings,
+    h('div.stack.decision', failure, status, bar, h('div.row', confirm, dismiss)),
+);
+const dropHint = h('div', { id: 'drop', hidden: true }, h('p.card', 'Drop a CSV, GeoJSON or OpenStreetMap file'));
+
+/**
+ * The import in progress, or null: `file`, the `path` of its upload, the options that the user has `given`, the last
+ * `preview` and whether it `isStale`, the running `task` or its `error`, `isImporting`, and at the end the `outcome`.
+ */
+let current = null;
+
+/** Runs one step of the import, in place of any earlier one. The step gets a signal that ends it. */
+async function run(job, step) {
+    job.task?.abort();
+    const task = (job.task = new AbortController());
+    job.error = null;
+    renderDecision();
+    try {
+        await step(task.signal);
+    } catch (error) {
+        if (!task.signal.aborted) job.error = error.message;
+    }
+    if (task.signal.aborted) return;
+    task.abort();
+    job.task = null;
+    render();
+}
+
+function showProgress({ step, done }) {
+    status.textContent = `${STEPS[step]}…`;
+    if (done > 0 && done < 1) bar.value = done;
+    else bar.removeAttribute('value');
+}
+
+/** Has the console read the file, and shows its progress meanwhile. */
+async function read(job, action, options, signal) {
+    showProgress({ step: 'reading' });
+    const ask = () => get(job.path, null, signal).then(showProgress, () => {});
+    const timer = setInterval(ask, 500);
+    return post(`${job.path}/${action}`, options, signal).finally(() => clearInterval(timer));
+}
+
+async function preview(job, signal) {
+    const before = job.preview?.bbox;
+    job.preview = await read(job, 'preview', job.given, signal);
+    job.isStale = false;
+    const { features, bbox } = job.preview;
+    showOnMap(features.filter(({ geometry }) => geometry).map(({ geometry }) => toFeature(geometry)));
+    if (bbox && String(bbox) !== String(before)) fitDegrees(bbox);
+}
+
+const toFeature = (geometry) => new ol.Feature(geoJson.readGeometry(geometry));
+
+function open(files) {
+    if (files.length === 0 || current?.isImporting) return;
+    close();
+    const [file] = files;
+    const job = (current = { file, given: {} });
+    update({ view: 'world' });
+    render();
+    panel.focus();
+    run(job, async (signal) => {
+        if (!session.permissions.writeWorld) throw new Error('To import a file, ask for the permission write-world.');
+        if (files.length > 1) throw new Error('Drop one file at a time.');
+        showProgress({ step: 'receiving' });
+        job.path = `uploads/${(await post('uploads', { name: file.name, size: file.size }, signal)).id}`;
+        for (let offset = 0; offset < file.size; offset += PART_BYTES) {
+            showProgress({ step: 'receiving', done: offset / file.size });
+            await send('PATCH', `${job.path}?offset=${offset}`, file.slice(offset, offset + PART_BYTES), signal);
+        }
+        await preview(job, signal);
+    });
+}
+
+/** Sets options, or with `undefined` leaves them to the console's guess. */
+function correct(changes) {
+    const job = current;
+    Object.assign(job.given, changes);
+    job.isStale = true;
+    run(job, async (signal) => {
+        showProgress({ step: 'reading' });
+        await new Promise((resolve) => setTimeout(resolve, TYPING_MILLIS));
+        await preview(job, signal);
+    });
+}
+
+function importNow() {
+    const job = current;
+    job.isImporting = true;
+    panel.focus();
+    run(job, async (signal) => {
+        try {
+            job.outcome = await read(job, 'import', job.preview.options, signal);
+        } finally {
+            job.isImporting = false;
+        }
+        job.path = null;
+        if (session.permissions.readWorld) map.dispatchEvent('saved');
+    });
+}
+
+function close() {
+    const hadFocus = panel.contains(document.activeElement);
+    current?.task?.abort();
+    // The console deletes an abandoned upload by itself, so a failure does not matter.
+    if (current?.path) fetch(`api/${current.path}`, { method: 'DELETE', keepalive: true }).catch(() => {});
+    current = null;
+    render();
+    if (hadFocus) $('import-choose').focus();
+}
+
+/** @param choices pairs of value and text */
+function select(label, value, choices, onchange) {
+    const all = choices.some(([each]) => each === value) ? choices : [[value, value || 'Choose…'], ...choices];
+    return h(
+        'label',
+        label,
+        h(
+            'select',
+            { ariaLabel: label, onchange: ({ target }) => onchange(target.value) },
+            all.map(([each, text]) => h('option', { value: each, selected: each === value }, text)),
+        ),
+    );
+}
+
+const textInput = (label, value, onchange) =>
+    h(
+        'label',
+        label,
+        h('input', {
+            ariaLabel: label,
+            value: value ?? '',
+            spellcheck: false,
+            autocapitalize: 'off',
+            // Each key starts a new preview, so the form is never replaced by an older one while the user types.
+            oninput: ({ target }) => onchange(target.value.trim()),
+        }),
+    );
+
+const checkbox = (label, key) =>
+    h(
+        'label.check',
+        h('input', {
+            type: 'checkbox',
+            checked: Boolean(current.given[key]),
+            onchange: ({ target }) => correct({ [key]: target.checked }),
+        }),
+        label,
+    );
+
+const unset = (...keys) => Object.fromEntries(keys.map((key) => [key, undefined]));
+
+/** The choices of a select that offers columns beside other sources have the prefix "=", so that none collides. */
+const columnChoices = (columns) => columns.map((column) => [`=${column}`, `From ${column}`]);
+
+function csvControls({ options, columns }) {
+    const plain = columns.map((column) => [column, column]);
+    const noGeometry = unset('lon', 'lat', 'wkt', 'moving');
+    const { lon = '', lat = '', wkt, moving } = options;
+    // Another separator or encoding gives other columns.
+    const reread = (changes) => correct({ ...noGeometry, ...unset('id', 'name', 'category-property'), ...changes });
+    const setPoint = (changes) => {
+        const point = { lon: options.lon, lat: options.lat, ...changes };
+        if (point.lon && point.lat) return correct({ ...noGeometry, ...point });
+        // The console cannot preview half a point, so the form waits for the other half.
+        Object.assign(options, noGeometry, point);
+        current.preview.problem = 'Choose the columns of longitude and latitude.';
+        render();
+    };
+    const setGeometry = (value) =>
+        value === 'point'
+            ? setPoint({})
+            : correct({ ...noGeometry, ...(value === 'moving' ? { moving: true } : { wkt: value.slice(1) }) });
+    return [
+        h(
+            'div.row',
+            select('Separator', options.separator, Object.entries(SEPARATORS), (separator) => reread({ separator })),
+            select('Encoding', options.encoding, Object.entries(ENCODINGS), (encoding) => reread({ encoding })),
+        ),
+        select(
+            'Geometry',
+            moving ? 'moving' : wkt ? `=${wkt}` : 'point',
+            [
+                ['point', 'Longitude and latitude'],
+                ['moving', 'None, because the entities move'],
+                ...columns.map((column) => [`=${column}`, `WKT from ${column}`]),
+            ],
+            setGeometry,
+        ),
+        !moving &&
+            !wkt &&
+            h(
+                'div.row',
+                select('Longitude', lon, plain, (value) =>
+                    setPoint({ lon: value, ...(value === lat && { lat: lon }) }),
+                ),
+                select('Latitude', lat, plain, (value) => setPoint({ lat: value, ...(value === lon && { lon: lat }) })),
+            ),
+    ];
+}
+
+function entityControls({ format, options, columns, nameColumn }) {
+    const setId = (value) =>
+        correct({
+            id: value.startsWith('=') ? value.slice(1) : undefined,
+            'number-ids': value === 'number',
+            'id-prefix': current.given['id-prefix'] || (value === 'own' ? undefined : options['id-prefix']),
+        });
+    const noCategory = unset('category', 'category-property', 'category-under', 'osm');
+    const setCategories = (value) =>
+        correct({
+            ...noCategory,
+            ...(value === 'osm' && { osm: true }),
+            ...(value === 'one' && { category: options['category-under'] || 'site' }),
+            ...(value.startsWith('=') && { 'category-property': value.slice(1), 'category-under': options.category }),
+        });
+    const property = options['category-property'];
+    return [
+        h(
+            'div.row',
+            select(
+                'Id',
+                options['number-ids'] ? 'number' : options.id ? `=${options.id}` : 'own',
+                [
+                    ...(format === 'csv' ? [] : [['own', 'Id of the feature']]),
+                    ...columnChoices(columns),
+                    ['number', 'Number the rows'],
+                ],
+                setId,
+            ),
+            textInput('Id prefix', options['id-prefix'], (prefix) => correct({ 'id-prefix': prefix })),
+        ),
+        columns.length > 0 &&
+            select('Name', nameColumn ? `=${nameColumn}` : '', columnChoices(columns), (value) =>
+                correct({ name: value.slice(1) || undefined }),
+            ),
+        h(
+            'div.row',
+            select(
+                'Categories',
+                options.osm ? 'osm' : property ? `=${property}` : 'one',
+                [['one', 'The same for all'], ...columnChoices(columns), ['osm', 'By OpenStreetMap tags']],
+                setCategories,
+            ),
+            property
+                ? textInput('Parent category', options['category-under'], (under) =>
+                      correct({ 'category-property': property, 'category-under': under }),
+                  )
+                : !options.osm &&
+                      textInput('Category', options.category, (category) =>
+                          correct({ ...noCategory, category: category || undefined }),
+                      ),
+        ),
+    ];
+}
+
+function rejections({ rejected, rejections }) {
+    return (
+        rejected > 0 && [
+            h('h3', 'Rejected rows'),
+            h(
+                'ul.rejections',
+                { ariaLabel: 'Rejected rows', tabIndex: 0 },
+                rejections.map(({ position, id, reason }) => h('li', h('b', position, id && `, ${id}`), reason)),
+                rejected > rejections.length && h('li', `${number(rejected - rejections.length)} more are not listed.`),
+            ),
+        ]
+    );
+}
+
+function renderFindings({ preview, outcome = preview.outcome }) {
+    const { added, replaced, rejected, duplicates, repaired, skipped, categories } = outcome;
+    const [example] = preview.features;
+    const figure = (name, value, tone) =>
+        h(`div.card${value > 0 && tone ? `.${tone}` : ''}`, h('dt', name), h('dd', number(value)));
+    fill(
+        findings,
+        h(
+            'dl.figures',
+            figure('New', added),
+            figure(current.outcome ? 'Replaced' : 'To replace', replaced, 'warn'),
+            figure('Rejected', rejected, 'bad'),
+        ),
+        duplicates > 0 &&
+            h('p.warning', `${count(duplicates, 'row repeats', 'rows repeat')} an id. The last row of an id counts.`),
+        example &&
+            h(
+                'p.hint',
+                'The first entity is ',
+                h('code', example.id),
+                example.name ? `, “${example.name}”. ` : '. ',
+                repaired > 0 && `${count(repaired, 'geometry is', 'geometries are')} repaired. `,
+                skipped > 0 &&
+                    `${count(skipped, 'feature has', 'features have')} no category and ${skipped > 1 ? 'are' : 'is'} left out. `,
+                !current.outcome &&
+                    preview.features.length < added + replaced &&
+                    `The map shows a sample of ${number(preview.features.length)}.`,
+            ),
+        rejections(outcome),
+        h(
+            'div.chips',
+            categories.slice(0, 8).map((each) => h('span.chip', `${each.name} · ${number(each.count)}`)),
+            categories.length > 8 && h('span.hint', 'and more'),
+        ),
+    );
+}
+
+function renderDecision() {
+    const { preview, outcome, task, error, isImporting, isStale } = current;
+    const size = preview ? preview.outcome.added + preview.outcome.replaced : 0;
+    const entities = (value) => count(value, 'entity', 'entities');
+    failure.textContent = error ?? (task ? '' : (preview?.problem ?? ''));
+    bar.hidden = !task;
+    if (outcome) status.textContent = `Imported ${entities(outcome.added + outcome.replaced)}.`;
+    else if (!task) status.textContent = failure.textContent ? '' : 'Nothing changes until you press Import.';
+    form.inert = Boolean(isImporting);
+    confirm.hidden = Boolean(outcome);
+    confirm.disabled = Boolean(task || preview?.problem || size === 0 || isStale);
+    confirm.textContent = size > 0 ? `Import ${entities(size)}` : 'Import';
+    dismiss.disabled = Boolean(isImporting);
+    dismiss.className = outcome ? 'primary' : '';
+    dismiss.textContent = outcome ? 'Done' : 'Cancel';
+    dismiss.ariaLabel = outcome ? 'Done' : 'Cancel the import';
+}
+
+function render() {
+    panel.hidden = !current || state.view !== 'world';
+    if (!current || current.outcome) showOnMap([]);
+    if (!current) return;
+    const { file, preview, outcome } = current;
+    fill(heading, h('h2', file.name), preview && h('span.badge', FORMATS[preview.format]));
+    // A text input keeps its text and caret, even if the console has guessed a value for the emptied input.
+    const { ariaLabel, value, selectionStart, selectionEnd, type } = document.activeElement;
+    const mayHelp = (key) => preview.outcome.rejected > 0 || preview.problem || current.given[key];
+    fill(
+        form,
+        preview &&
+            !outcome && [
+                preview.format === 'csv' && csvControls(preview),
+                entityControls(preview),
+                mayHelp('repair') &&
+                    !preview.options.lon &&
+                    !preview.problem &&
+                    checkbox('Repair invalid geometries', 'repair'),
+                mayHelp('multiline') &&
+                    preview.format === 'csv' &&
+                    checkbox('Allow line breaks in values', 'multiline'),
+            ],
+    );
+    if (type === 'text' && document.activeElement.ariaLabel === ariaLabel)
+        Object.assign(document.activeElement, { value, selectionStart, selectionEnd });
+    if (preview && !preview.problem) renderFindings(current);
+    else fill(findings);
+    renderDecision();
+}
+
+$('workspace').prepend(panel);
+document.body.append(dropHint);
+watch(['view'], () => (panel.hidden = !current || state.view !== 'world'));
+addEventListener('pagehide', close);
+
+$('import-choose').hidden = !session.permissions.writeWorld;
+$('import-choose').onclick = () => $('import-file').click();
+$('import-file').onchange = ({ target }) => {
+    open([...target.files]);
+    // so that choosing the same file again is a change too
+    target.value = '';
+};
+
+const hasFiles = (event) => event.dataTransfer?.types.includes('Files');
+addEventListener('dragover', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    dropHint.hidden = false;
+});
+addEventListener('dragleave', ({ relatedTarget }) => (dropHint.hidden ||= !relatedTarget));
+addEventListener('drop', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    dropHint.hidden = true;
+    open([...event.dataTransfer.files]);
+});
