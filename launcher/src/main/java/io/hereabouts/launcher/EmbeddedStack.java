@@ -24,6 +24,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.tracker.Tracker;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +44,16 @@ public final class EmbeddedStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedStack.class);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
+    /** A tracker usually runs within this time. After it, the user is told what the tracker waits for. */
+    private static final Duration SILENT_WAIT = Duration.ofSeconds(20);
+
     private final Started started = new Started();
     private final Wiring wiring;
     private final WorldSource world;
     private final Edge edge;
     private final KafkaPing ping;
     private final ProcessHealth health;
+    private final Consumer<String> progress;
 
     private EmbeddedStack(
             StackSettings settings,
@@ -58,6 +63,7 @@ public final class EmbeddedStack implements AutoCloseable {
             Consumer<String> progress)
             throws StartException {
         this.health = health;
+        this.progress = progress;
         try {
             step("settings", () -> requireOrdinary(settings));
             started.add(step("stack", () -> DataDirectoryLock.acquire(settings.data())));
@@ -140,24 +146,38 @@ public final class EmbeddedStack implements AutoCloseable {
         return new ProcessHealth(List.of(WorldSource.NAME, "resolver", "router", "edge"));
     }
 
+    /** Like {@link #health}, but not ready before {@link #startTracker} and {@link #startConsole} have returned. */
+    public static ProcessHealth healthWithTrackerAndConsole() {
+        ProcessHealth health = health();
+        health.starting("tracker", "has not started");
+        health.starting("console", "has not started");
+        return health;
+    }
+
     /**
-     * Starts a tracker on this stack's world, and waits up to two minutes for it to restore its state. The tracker is
-     * closed with the stack. Its timers run only after {@link #serve} has been called.
+     * Starts a tracker on this stack's world, and returns when it runs. Restoring a large state can take any time. The
+     * tracker is closed with the stack. Its timers run only after {@link #serve} has been called.
      */
     public Tracker startTracker(MeterRegistry metrics) throws StartException {
         health.starting("tracker", "is starting");
+        progress.accept("starting the tracker");
         return step("tracker", () -> {
             started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
             Tracker tracker = started.add(Tracker.launch(wiring.tracker(), world.world(), metrics));
             health.watch("tracker", tracker);
-            var unused = Readiness.await(tracker, START_TIMEOUT, reason -> {});
+            if (!Readiness.await(tracker, SILENT_WAIT, reason -> {}).isEmpty()) {
+                var unused = Readiness.await(
+                        tracker, ChronoUnit.FOREVER.getDuration(), reason -> progress.accept("tracker: " + reason));
+            }
             return tracker;
         });
     }
 
-    /** Starts the console on this stack's world and edge. It is closed with the stack. */
+    /** Starts the console on this stack's world and edge, and returns when it listens. It is closed with the stack. */
     public Console startConsole(MeterRegistry metrics) throws StartException {
-        return started.add(step("console", () -> world.launchConsole(wiring, edge.ports(), metrics)));
+        Console console = started.add(step("console", () -> world.launchConsole(wiring, edge.ports(), metrics)));
+        health.watch("console", console);
+        return console;
     }
 
     /** The ports on which MQTT clients connect, by listener. */

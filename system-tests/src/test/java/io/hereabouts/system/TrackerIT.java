@@ -11,6 +11,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.ops.Health;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
@@ -93,15 +94,17 @@ class TrackerIT {
                         "security.reload", "100ms",
                         "tracker.file", file.toString()),
                 Map.of());
-        ProcessHealth health = EmbeddedStack.health();
+        ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         OpsEndpoint endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
         metrics = endpoint.metrics();
         List<PhysicalEntity> world = Stream.concat(sites.stream(), Stream.of(entity("depot/1", "POINT (11.5 48.1)")))
                 .toList();
         stack = started.add(EmbeddedStack.launch(settings, metrics, world, health, line -> {}));
         stack.serve(endpoint);
+        assertThat(notReady(health)).contains("tracker", "console");
         stack.startTracker(metrics);
         api = new ApiClient(stack.startConsole(metrics).url(), "Content-Type", "application/json");
+        assertThat(notReady(health)).doesNotContain("console");
         gateway = started.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
 
         // The van parks now, so that its timers run during the other tests.
@@ -227,5 +230,12 @@ class TrackerIT {
 
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 404);
+    }
+
+    private static List<String> notReady(ProcessHealth health) {
+        return health.ready().stream()
+                .filter(each -> !each.isHealthy())
+                .map(Health::component)
+                .toList();
     }
 }

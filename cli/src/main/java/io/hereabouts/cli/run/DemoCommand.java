@@ -124,7 +124,7 @@ public final class DemoCommand implements Callable<Integer> {
                         "mqtt.port",
                         String.valueOf(port)),
                 Map.of());
-        ProcessHealth health = EmbeddedStack.health();
+        ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         spec.commandLine()
                 .getErr()
                 .println("starting Kafka, resolver, router, tracker and an MQTT edge in this process …");

@@ -45,8 +45,7 @@ public final class UpCommand implements Callable<Integer> {
         Wiring wiring = Wiring.of(settings);
         ConsoleConfig.of(settings, wiring.kafka(), Map.of());
         wiring.tracker().checkFile();
-        ProcessHealth health = EmbeddedStack.health();
-        health.starting("tracker", "has not started");
+        ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         PrintWriter out = spec.commandLine().getOut();
         // completes with the reason of a failure, or with an empty string after a signal
         CompletableFuture<String> end = new CompletableFuture<>();
@@ -60,7 +59,6 @@ public final class UpCommand implements Callable<Integer> {
                         spec.commandLine().getErr()::println)) {
             stack.serve(endpoint);
             URI console = stack.startConsole(endpoint.metrics()).url();
-            spec.commandLine().getErr().println("starting the tracker");
             stack.startTracker(endpoint.metrics());
             out.println(ListenerText.text(settings.mqtt().host(), stack.mqttPorts()) + ", Kafka on "
                     + stack.kafkaServers() + ", metrics and health on http://"
