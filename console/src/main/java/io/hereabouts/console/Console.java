@@ -60,7 +60,12 @@ public final class Console implements AutoCloseable, HealthCheck {
                 started.add(new UploadsApi(world, entities::apply)).addTo(routes);
                 new TilesApi(indexed).addTo(routes);
                 config.backgroundTiles().ifPresent(template -> new BackgroundApi(template).addTo(routes));
-                new ResolveApi(world, indexed, config.descriptors()).addTo(routes);
+                new ResolveApi(
+                                world,
+                                indexed,
+                                config.descriptors(),
+                                config.topics().partitions())
+                        .addTo(routes);
                 new LiveApi(config, live, logins, indexed).addTo(routes);
                 new StateApi(state, world, config.descriptors()).addTo(routes);
                 new OgcApi(config.url(), indexed, new StateCollection(state)).addTo(routes);

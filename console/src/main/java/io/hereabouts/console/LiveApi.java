@@ -8,6 +8,8 @@ import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
+import io.hereabouts.bridge.publish.PublishRules;
+import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;
@@ -92,7 +94,7 @@ final class LiveApi {
     private @Nullable Void publish(Request request) throws InterruptedException {
         request.caller().require(request.caller().publishes(), "a grant to publish");
         Publish asked = request.body(Publish.class);
-        String topic = Request.required("topic", asked.topic());
+        String topic = topic(Request.required("topic", asked.topic()));
         Mqtt5Publish publish = Mqtt5Publish.builder()
                 .topic(Request.parsed("topic", () -> MqttTopic.of(topic)))
                 .payload(Objects.requireNonNullElse(asked.payload(), "").getBytes(UTF_8))
@@ -105,6 +107,16 @@ final class LiveApi {
             connection.publish(publish);
         }
         return null;
+    }
+
+    /** Applies the rules of an edge, because at QoS 0 the edge has no way to refuse. */
+    private static String topic(String name) {
+        try {
+            PublishRules.checkTopicNames(Request.mqttString("topic", name), null);
+            return name;
+        } catch (RefusedException e) {
+            throw new HttpStatusException(400, "topic: " + e.getMessage());
+        }
     }
 
     /** Checked here, because at QoS 0 the edge has no way to refuse. */

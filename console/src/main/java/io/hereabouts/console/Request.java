@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.ops.BufferingHandler;
@@ -165,6 +166,14 @@ final class Request {
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(400, name + ": " + e.getMessage());
         }
+    }
+
+    /** Returns the text, or refuses it if an edge would close a connection that sends it. */
+    static String mqttString(String name, String text) {
+        return parsed(name, () -> {
+            Message.requireText(text);
+            return text;
+        });
     }
 
     static int number(String name, String text, int max) {

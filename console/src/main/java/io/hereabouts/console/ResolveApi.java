@@ -2,6 +2,7 @@ package io.hereabouts.console;
 
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -13,6 +14,8 @@ import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
+import io.hereabouts.resolver.filters.FilterBuilder;
+import io.hereabouts.resolver.filters.FilterBuilder.TooLargeException;
 import io.hereabouts.resolver.world.CategoryWarning;
 import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.UnresolvableException;
@@ -57,11 +60,12 @@ final class ResolveApi {
 
     private record Asked(@Nullable Map<String, String> properties, @Nullable String location) {}
 
-    private record Checked(@Nullable Geometry area) {}
+    private record Checked(@Nullable Geometry area, boolean checkedAgainstWorld) {}
 
     private final WorldModel world;
     private final IndexedWorld indexed;
     private final DescriptorLimits limits;
+    private final FilterBuilder filters;
 
     /** Leaves database connections to a resolver in the same process. */
     private final Shares resolutions = new Shares("resolutions", RESOLUTIONS, TIMEOUT);
@@ -69,10 +73,11 @@ final class ResolveApi {
     /** Leaves processors to an edge in the same process. */
     private final Shares checks = new Shares("checks of subscriptions", CHECKS, TIMEOUT);
 
-    ResolveApi(WorldModel world, IndexedWorld indexed, DescriptorLimits limits) {
+    ResolveApi(WorldModel world, IndexedWorld indexed, DescriptorLimits limits, int partitions) {
         this.world = world;
         this.indexed = indexed;
         this.limits = limits;
+        this.filters = new FilterBuilder(world, partitions);
     }
 
     void addTo(Routes routes) {
@@ -86,15 +91,15 @@ final class ResolveApi {
             caller.require(
                     caller.subscribes() || caller.may(Permission.READ_WORLD),
                     "a grant to subscribe or the permission " + Permission.READ_WORLD);
-            return checks.call(caller.owner(), () -> new Checked(area(request)));
+            return checks.call(caller.owner(), () -> check(request));
         });
     }
 
     private Resolved resolve(Request request)
-            throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException {
+            throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
         NeighborhoodDescriptor descriptor =
                 new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
-        return describe(descriptor, world.resolve(descriptor));
+        return describe(descriptor, filters.check(descriptor));
     }
 
     private Resolved describe(NeighborhoodDescriptor descriptor, Resolution resolution)
@@ -132,19 +137,27 @@ final class ResolveApi {
         return features;
     }
 
-    /** Whoever may subscribe may check a subscription, but not read an entity's geometry that way. */
-    private @Nullable Geometry area(Request request) throws WorldUnavailableException {
+    /**
+     * Refuses what an edge or a resolver would refuse. Without read-world, the world model is not asked, because a
+     * refusal would tell the caller which entities exist, also outside the caller's grants.
+     */
+    private Checked check(Request request) throws UnresolvableException, WorldUnavailableException, TooLargeException {
         Asked asked = request.body(Asked.class);
         Optional<Location> location = Request.parsed(
                 "location", () -> Optional.ofNullable(asked.location()).map(GeofenceCodec::readLocation));
-        Geofence fence =
-                new SubscribeProperties(asked.properties()).parse(limits).geofence();
-        if (fence instanceof Geofence.OfEntity of && request.caller().may(Permission.READ_WORLD)) {
-            return world.entity(of.entity())
-                    .map(Feature::of)
-                    .orElseThrow(() -> new HttpStatusException(422, "geofence: unknown entity '" + of.entity() + "'"))
-                    .geometry();
+        ConstraintParser.Valid valid = new SubscribeProperties(asked.properties()).parse(limits);
+        Geofence fence = valid.constraint().geofence();
+        boolean readsWorld = request.caller().may(Permission.READ_WORLD);
+        if (readsWorld && fence instanceof Geofence.OfEntity of) {
+            fence = filters.check(of).orElseThrow(() -> new HttpStatusException(422, of.refusal()));
         }
+        if (readsWorld && valid.descriptor().isPresent()) {
+            filters.check(valid.descriptor().get());
+        }
+        return new Checked(area(fence, location), readsWorld);
+    }
+
+    private static @Nullable Geometry area(@Nullable Geofence fence, Optional<Location> location) {
         if (fence instanceof Geofence.Around around) {
             fence = location.map(around::at).orElse(null);
         }

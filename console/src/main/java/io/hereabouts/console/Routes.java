@@ -3,6 +3,7 @@ package io.hereabouts.console;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.resolver.filters.FilterBuilder.TooLargeException;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.runtime.ops.HttpStatusException;
@@ -45,6 +46,7 @@ final class Routes {
         routes.exception(HttpResponseException.class, (e, http) -> refuse(http, e.getStatus(), e.getMessage(), null));
         routes.exception(InvalidDescriptorException.class, (e, http) -> refuse(http, 400, e.getMessage(), e.path()));
         routes.exception(UnresolvableException.class, (e, http) -> refuse(http, 422, e.getMessage(), e.path()));
+        routes.exception(TooLargeException.class, (e, http) -> refuse(http, 422, e.getMessage(), null));
         routes.exception(WorldUnavailableException.class, (e, http) -> refuse(http, 503, e.getMessage(), null));
         routes.exception(KafkaException.class, (e, http) -> refuse(http, 503, "Kafka: " + e.getMessage(), null));
         routes.exception(Exception.class, (e, http) -> {

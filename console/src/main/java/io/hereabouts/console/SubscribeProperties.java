@@ -1,7 +1,6 @@
 package io.hereabouts.console;
 
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.QueryParameters;
@@ -30,7 +29,7 @@ final class SubscribeProperties {
 
     private final Map<String, String> values = new HashMap<>();
 
-    /** @throws HttpStatusException 400 for an unknown name */
+    /** @throws HttpStatusException 400 for an unknown name, or a value that MQTT cannot carry */
     SubscribeProperties(@Nullable Map<String, String> given) {
         Objects.requireNonNullElse(given, Map.<String, String>of()).forEach((name, value) -> {
             if (!KNOWN.contains(name)) {
@@ -38,19 +37,19 @@ final class SubscribeProperties {
             }
             if (value != null) {
                 // brokers may refuse line breaks in a user property
-                values.put(name, value.replaceAll("[\t\r\n]", " "));
+                values.put(name, Request.mqttString(name, value.replaceAll("[\t\r\n]", " ")));
             }
         });
     }
 
     /** @throws HttpStatusException 400 with the reason string that an edge would give */
-    Constraint parse(DescriptorLimits limits) {
+    ConstraintParser.Valid parse(DescriptorLimits limits) {
         ConstraintParser.Result result = new ConstraintParser(limits, NAMES)
                 .parse(name -> Stream.ofNullable(values.get(name)).toList());
         if (result instanceof ConstraintParser.Invalid invalid) {
             throw new HttpStatusException(400, invalid.text());
         }
-        return ((ConstraintParser.Valid) result).constraint();
+        return (ConstraintParser.Valid) result;
     }
 
     Mqtt5UserProperties toMqtt(UserPropertyNames names) {

@@ -335,9 +335,42 @@ class HttpApiIT {
         reader.expect(403, "DELETE", "entities/gate%2F1", "");
         reader.expect(403, "POST", "live", "{'topicFilter':'#'}");
         reader.expect(403, "POST", "publish", "{'topic':'open/a'}");
-        String fence = "{'properties':{'geofence':'ENTITY (gate/1)'}}";
-        assertThat(reader.expect(200, "POST", "constraint", fence).path("area")).isNotEmpty();
-        assertThat(writer.expect(200, "POST", "constraint", fence).path("area")).isEmpty();
+        String fence = "{'properties':{'geofence':'ENTITY (unknown)'}}";
+        reader.expect(422, "POST", "constraint", fence);
+        assertThat(writer.expect(200, "POST", "constraint", fence))
+                .hasToString("{\"area\":null,\"checkedAgainstWorld\":false}");
+    }
+
+    @Test
+    void shouldAcceptTheSameConstraintsAsSubscribe() throws Exception {
+        ApiClient root = as("root");
+        String area = "{'type':'Polygon','coordinates':[[[-9,-9],[-8,-9],[-8,-8],[-9,-9]]]}";
+        root.expect(200, "PUT", "entities/yard", "{'type':'Feature','categories':['yard'],'geometry':" + area + "}");
+        String stage = "'neighborhood':'{\\'stages\\':[{\\'references\\':[\\'%s\\'],\\'categories\\':[\\'gate\\']}]}'";
+
+        for (String accepted : List.of("'geofence':'ENTITY (yard)'", stage.formatted("yard"))) {
+            root.expect(200, "POST", "constraint", "{'properties':{" + accepted + "}}");
+            root.live("{'topicFilter':'open/e','properties':{" + accepted + "}}")
+                    .close();
+        }
+        for (String refused : List.of(
+                "'geofence':'ENTITY (gate/1)'",
+                "'geofence':'ENTITY (unknown)'",
+                stage.formatted("unknown"),
+                "'detect':'enter'",
+                "'geofence':'AROUND (5)','geofence-id':'\\u0001'",
+                "'geofence':'AROUND (5)','geofence-id':'" + "x".repeat(65_536) + "'")) {
+            root.expect(400, "POST", "live", "{'topicFilter':'open/e','properties':{" + refused + "}}");
+            assertThat(root.send("POST", "constraint", "{'properties':{" + refused + "}}")
+                            .statusCode())
+                    .as(refused)
+                    .isIn(400, 422);
+        }
+        assertThat(root.expect(200, "POST", "constraint", "{'properties':{'geofence':'ENTITY (yard)'}}")
+                        .path("area"))
+                .isNotEmpty();
+        root.expect(400, "POST", "publish", "{'topic':'$reserved','qos':0}");
+        root.expect(204, "DELETE", "entities/yard", "");
     }
 
     @Test
@@ -532,7 +565,7 @@ class HttpApiIT {
       root: {password: '%1$s', roles: [read, write, administer]}
       idle: {password: '%1$s', roles: [none]}
     roles:
-      administer: {permissions: [administer, read-state]}
+      administer: {permissions: [administer, read-state], subscribe: [{topics: 'open/#', geofences: true}]}
       none: {permissions: [write-world]}
       read: {permissions: [read-world], subscribe: [{topics: 'open/#'}]}
       write:

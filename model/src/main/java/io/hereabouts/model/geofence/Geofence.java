@@ -36,6 +36,11 @@ public sealed interface Geofence permits Area, Geofence.Around, Geofence.OfEntit
             this(entity, NeighborhoodId.ofCanonical(text(entity)));
         }
 
+        /** The reason for which a subscription is refused if the world model has no area for this geofence. */
+        public String refusal() {
+            return "geofence: entity '" + entity + "' is unknown or not an area";
+        }
+
         /** The one that has this {@link #canonicalText}; empty for another text, such as a descriptor. */
         public static Optional<OfEntity> ofCanonical(String text) {
             return text.startsWith(PREFIX) && text.endsWith(")")

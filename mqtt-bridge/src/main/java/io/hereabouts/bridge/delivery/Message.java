@@ -70,8 +70,13 @@ public record Message(
         return (Area) fence;
     }
 
-    /** MQTT 5.0 §1.5.4; clients may close the connection at a control character or a noncharacter. */
-    private static void requireText(@Nullable String text) {
+    /**
+     * Refuses a string that a packet must not have: one with a control character or a noncharacter (MQTT 5.0 §1.5.4),
+     * or with more than 65,535 bytes.
+     *
+     * @throws IllegalArgumentException saying what the string has
+     */
+    public static void requireText(@Nullable String text) {
         if (text == null) {
             return;
         }

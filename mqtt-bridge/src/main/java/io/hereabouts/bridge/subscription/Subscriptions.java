@@ -151,7 +151,7 @@ public final class Subscriptions {
                         disclosed(
                                 pendingSubscription,
                                 Geofence.OfEntity.ofCanonical(area.getValue())
-                                        .map(of -> "geofence: entity '" + of.entity() + "' is unknown or not an area")
+                                        .map(Geofence.OfEntity::refusal)
                                         .orElse("the resolver has sent no area for the moving stage")));
             } else if (table.memory.available(sessions.userOf(pendingSubscription.client())) < 0) {
                 refuse(pendingSubscription, ReasonCode.QUOTA_EXCEEDED, EDGE_FULL);

@@ -1,23 +1,15 @@
 package io.hereabouts.resolver.filters;
 
-import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Geofence;
-import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
-import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.filters.Decision.Resolve;
-import io.hereabouts.resolver.world.CategoryWarning;
+import io.hereabouts.resolver.filters.FilterBuilder.TooLargeException;
 import io.hereabouts.resolver.world.Footprint;
-import io.hereabouts.resolver.world.Resolution;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.locationtech.jts.geom.Geometry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,14 +28,8 @@ public final class ResolutionExecutor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResolutionExecutor.class);
 
-    /** Leaves space for the other fields of a slice and for its key. */
-    private static final int MAX_SLICE_BYTES = TopicCatalogue.MAX_FILTER_RECORD_BYTES - 1_024;
-
-    /** 250,000 positions; an area goes to an edge in one record. */
-    private static final int MAX_AREA_BYTES = 4_000_000;
-
     private final WorldModel world;
-    private final int partitions;
+    private final FilterBuilder filters;
     private final FilterMetrics metrics;
     private final int threads;
     private final FairWorkers workers;
@@ -55,7 +40,7 @@ public final class ResolutionExecutor implements AutoCloseable {
             WorldModel world, int partitions, int threads, FilterMetrics metrics, ThreadWatchdog watchdog) {
         this.watchdog = watchdog;
         this.world = world;
-        this.partitions = partitions;
+        this.filters = new FilterBuilder(world, partitions);
         this.threads = threads;
         this.metrics = metrics;
         AtomicInteger number = new AtomicInteger();
@@ -109,8 +94,7 @@ public final class ResolutionExecutor implements AutoCloseable {
         String descriptor = resolve.descriptor();
         SpatialFilter filter;
         try {
-            Optional<Geofence.OfEntity> geofence = Geofence.OfEntity.ofCanonical(descriptor);
-            filter = geofence.isPresent() ? area(geofence.get().entity()) : members(resolve);
+            filter = filters.build(descriptor, resolve.unknown());
         } catch (InvalidDescriptorException e) {
             refuse("invalid", begin, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e, refused);
             return;
@@ -143,61 +127,6 @@ public final class ResolutionExecutor implements AutoCloseable {
         resolved.accept(filter);
     }
 
-    private SpatialFilter members(Resolve resolve)
-            throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
-        NeighborhoodDescriptor parsed = DescriptorParser.CANONICAL.parse(resolve.descriptor());
-        Resolution resolution = world.resolve(parsed, resolve.unknown());
-        SpatialFilter filter = SpatialFilter.of(resolution, partitions).warningOf(warnings(parsed, resolution));
-        if (filter.largestSliceBytes() > MAX_SLICE_BYTES) {
-            throw new TooLargeException("$: the neighborhood's " + filter.total() + " entities need "
-                    + filter.largestSliceBytes() + " bytes in one partition, the limit is " + MAX_SLICE_BYTES);
-        }
-        if (parsed.movingStage().isEmpty()) {
-            return filter;
-        }
-        List<Geometry> references = resolution.movingReferences();
-        return filter.with(limited(
-                AreaCodec.write(parsed, references),
-                "$.stages[" + (parsed.stages().size() - 1) + "]: the geometry of its " + references.size()
-                        + " references"));
-    }
-
-    private static ByteBuffer limited(ByteBuffer area, String what) throws TooLargeException {
-        if (area.remaining() > MAX_AREA_BYTES) {
-            throw new TooLargeException(what + " has " + area.remaining() + " bytes, the limit is " + MAX_AREA_BYTES);
-        }
-        return area;
-    }
-
-    private SpatialFilter area(EntityId id) throws WorldUnavailableException, TooLargeException {
-        // first: if the entity is of a later version, that change resolves it again
-        long version = world.version();
-        Optional<PhysicalEntity> entity = world.entity(id);
-        ByteBuffer area;
-        try {
-            area = entity.map(found -> AreaCodec.write(new Polygons(found.geometry())))
-                    .orElse(null);
-        } catch (IllegalArgumentException e) {
-            // no area; the edge says so
-            area = null;
-        }
-        return SpatialFilter.ofArea(
-                version,
-                id,
-                entity.isPresent(),
-                area == null ? null : limited(area, "geofence: the geometry of " + id));
-    }
-
-    /** A neighborhood is not refused for want of a warning. */
-    private List<CategoryWarning> warnings(NeighborhoodDescriptor descriptor, Resolution resolution) {
-        try {
-            return CategoryWarning.in(descriptor, resolution, world);
-        } catch (WorldUnavailableException e) {
-            LOG.info("Failed to check the categories of neighborhood {}: {}", descriptor.id(), e.getMessage());
-            return List.of();
-        }
-    }
-
     private void refuse(String outcome, long begin, ReasonCode code, Throwable cause, Consumer<Refusal> refused) {
         metrics.resolution(outcome, Duration.ofNanos(System.nanoTime() - begin));
         refused.accept(new Refusal(code, String.valueOf(cause.getMessage())));
@@ -206,13 +135,5 @@ public final class ResolutionExecutor implements AutoCloseable {
     @Override
     public void close() {
         workers.close();
-    }
-
-    private static final class TooLargeException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        TooLargeException(String message) {
-            super(message);
-        }
     }
 }

@@ -1,0 +1,141 @@
+package io.hereabouts.resolver.filters;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.resolver.world.CategoryWarning;
+import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnknownReferences;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.schemas.descriptor.AreaCodec;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Builds the spatial filter of a neighborhood or of a geofence {@code ENTITY (id)}. It decides which subscriptions the
+ * world model makes impossible, so a tool that checks a subscription uses it too. Thread-safe.
+ */
+public final class FilterBuilder {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FilterBuilder.class);
+
+    /** Leaves space for the other fields of a slice and for its key. */
+    private static final int MAX_SLICE_BYTES = TopicCatalogue.MAX_FILTER_RECORD_BYTES - 1_024;
+
+    /** 250,000 positions; an area goes to an edge in one record. */
+    private static final int MAX_AREA_BYTES = 4_000_000;
+
+    /** The filter would not fit into the Kafka records that carry it. */
+    public static final class TooLargeException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        TooLargeException(String message) {
+            super(message);
+        }
+    }
+
+    private final WorldModel world;
+    private final int partitions;
+
+    /** @param partitions of the Kafka topic {@code filters} */
+    public FilterBuilder(WorldModel world, int partitions) {
+        this.world = world;
+        this.partitions = partitions;
+    }
+
+    /** Resolves a neighborhood, and fails where a resolver would refuse a new subscription to it. */
+    public Resolution check(NeighborhoodDescriptor descriptor)
+            throws UnresolvableException, WorldUnavailableException, TooLargeException {
+        Resolution resolution = world.resolve(descriptor);
+        var unused = members(descriptor, resolution);
+        return resolution;
+    }
+
+    /**
+     * Returns the area of a geofence, and fails where a resolver would refuse a subscription with it.
+     *
+     * @return empty if the entity is unknown or not an area, for which an edge refuses the subscription
+     */
+    public Optional<Polygons> check(Geofence.OfEntity geofence) throws WorldUnavailableException, TooLargeException {
+        Optional<Polygons> area = world.entity(geofence.entity()).flatMap(FilterBuilder::polygons);
+        var unused = encode(geofence.entity(), area);
+        return area;
+    }
+
+    /** @param descriptor the canonical text of a neighborhood, or of a geofence {@code ENTITY (id)} */
+    SpatialFilter build(String descriptor, UnknownReferences unknown)
+            throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
+        Optional<Geofence.OfEntity> geofence = Geofence.OfEntity.ofCanonical(descriptor);
+        if (geofence.isPresent()) {
+            return area(geofence.get().entity());
+        }
+        NeighborhoodDescriptor parsed = DescriptorParser.CANONICAL.parse(descriptor);
+        Resolution resolution = world.resolve(parsed, unknown);
+        return members(parsed, resolution).warningOf(warnings(parsed, resolution));
+    }
+
+    private SpatialFilter members(NeighborhoodDescriptor parsed, Resolution resolution) throws TooLargeException {
+        SpatialFilter filter = SpatialFilter.of(resolution, partitions);
+        if (filter.largestSliceBytes() > MAX_SLICE_BYTES) {
+            throw new TooLargeException("$: the neighborhood's " + filter.total() + " entities need "
+                    + filter.largestSliceBytes() + " bytes in one partition, the limit is " + MAX_SLICE_BYTES);
+        }
+        if (parsed.movingStage().isEmpty()) {
+            return filter;
+        }
+        List<Geometry> references = resolution.movingReferences();
+        return filter.with(limited(
+                AreaCodec.write(parsed, references),
+                "$.stages[" + (parsed.stages().size() - 1) + "]: the geometry of its " + references.size()
+                        + " references"));
+    }
+
+    private static ByteBuffer limited(ByteBuffer area, String what) throws TooLargeException {
+        if (area.remaining() > MAX_AREA_BYTES) {
+            throw new TooLargeException(what + " has " + area.remaining() + " bytes, the limit is " + MAX_AREA_BYTES);
+        }
+        return area;
+    }
+
+    private SpatialFilter area(EntityId id) throws WorldUnavailableException, TooLargeException {
+        // The version is read first. If the entity is of a later version, that change resolves it again.
+        long version = world.version();
+        Optional<PhysicalEntity> entity = world.entity(id);
+        return SpatialFilter.ofArea(
+                version, id, entity.isPresent(), encode(id, entity.flatMap(FilterBuilder::polygons)));
+    }
+
+    private static Optional<Polygons> polygons(PhysicalEntity entity) {
+        try {
+            return Optional.of(new Polygons(entity.geometry()));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static @Nullable ByteBuffer encode(EntityId id, Optional<Polygons> area) throws TooLargeException {
+        return area.isEmpty() ? null : limited(AreaCodec.write(area.get()), "geofence: the geometry of " + id);
+    }
+
+    /** A neighborhood is not refused for want of a warning. */
+    private List<CategoryWarning> warnings(NeighborhoodDescriptor descriptor, Resolution resolution) {
+        try {
+            return CategoryWarning.in(descriptor, resolution, world);
+        } catch (WorldUnavailableException e) {
+            LOG.info("Failed to check the categories of neighborhood {}: {}", descriptor.id(), e.getMessage());
+            return List.of();
+        }
+    }
+}
