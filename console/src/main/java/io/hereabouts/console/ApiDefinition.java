@@ -62,8 +62,9 @@ final class ApiDefinition implements Handler {
 
     @Override
     public void handle(Context http) {
-        Endpoint endpoint = Objects.requireNonNull(http.endpoints().matchedHttpEndpoint());
-        if (endpoint.path.equals(StaticFiles.ANY_PATH)) {
+        Endpoint endpoint = http.endpoints().matchedHttpEndpoint();
+        // Javalin answers a HEAD request itself, without an endpoint.
+        if (endpoint == null || endpoint.path.equals(StaticFiles.ANY_PATH)) {
             return;
         }
         Operation operation = operations.getOrDefault(key(endpoint.method.name(), endpoint.path), UNDOCUMENTED);

@@ -313,6 +313,7 @@ class HttpApiIT {
                 }
             }
         }
+        assertThat(root.send("HEAD", "world", "").statusCode()).isEqualTo(200);
         assertThat(error(root.expect(400, "GET", "entities?limt=1", ""))).endsWith("did you mean limit?");
         assertThat(error(root.expect(400, "GET", "entities?q=a&q=b", ""))).startsWith("q: is repeated");
         assertThat(error(root.expect(400, "POST", "publish", "{'topic':'a','topic':'b'}")))
