@@ -128,6 +128,12 @@ final class Browser implements AutoCloseable {
         new Actions(driver).click().perform();
     }
 
+    void drag(double fromLon, double fromLat, double toLon, double toLat) {
+        point(fromLon, fromLat);
+        Point to = pixel(toLon, toLat);
+        new Actions(driver).clickAndHold().moveToLocation(to.x, to.y).release().perform();
+    }
+
     void sees(String selector, String... texts) {
         eventually(() -> {
             String shown = text(selector);

@@ -1,6 +1,7 @@
 package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.security.PasswordHash;
@@ -22,6 +23,7 @@ import io.hereabouts.testkit.process.ParentProcess;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -42,9 +44,10 @@ import org.openqa.selenium.Keys;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsolePageIT {
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(45);
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
-    private static final String BACKGROUND = "#f1f0ec";
-    private static final String ROAD = "#d3a762";
+    private static final String BACKGROUND = "#f6f5f1";
+    private static final String ROAD = "#fde9b8";
     private static final String STAGE_0 = "#2563eb";
     private static final String STAGE_1 = "#db2777";
     private static final String LIVE = "#0f766e";
@@ -119,6 +122,7 @@ class ConsolePageIT {
         browser.sees(0.02, -0.005, ROAD);
         browser.press("#form", "Add stage");
         browser.click(0, 0.005);
+        browser.sees("#stage-0", "zone/1");
         addCategory("#stage-0", "road/major");
         browser.sees(0.02, -0.005, STAGE_0);
         browser.press("#form", "Add stage");
@@ -157,6 +161,10 @@ class ConsolePageIT {
 
         browser.sees("#stage-0", "1 entity");
         browser.sees(0.015, 0.005, STAGE_0);
+
+        browser.type("#stage-0 [aria-label='Add a reference']", "ZONE", Keys.ENTER);
+
+        browser.sees("#stage-0", "zone/1", "0 entities");
         // An incomplete expression is refused while it is being typed.
         assertThat(browser.errors()).allMatch(error -> error.contains("api/"));
     }
@@ -249,6 +257,55 @@ class ConsolePageIT {
         browser.type("#topic", "old/#", Keys.ENTER);
         browser.sees("#messages", "old/1", "retained", "May 2020");
         mosquittoPub("-r", "-t", "old/1", "-n");
+    }
+
+    @Test
+    void shouldLetANeighborhoodFollowWhatIsDrawnReshapedAndDeleted() {
+        logIn("admin", "World");
+        browser.press("#draw", "Polygon");
+        browser.click(0.02, 0);
+        browser.click(0.03, 0);
+        browser.click(0.03, 0.012);
+        browser.keys(Keys.ESCAPE);
+        browser.press("nav", "Build");
+        browser.press("nav", "World");
+        browser.click(0.02, 0.012);
+        browser.press("#tool", "Finish");
+        browser.type("#entity [name=name]", "1", Keys.TAB, "zone");
+        browser.press("#entity", "Save");
+        browser.sees("#entity-error", "The id zone/1 is taken");
+        assertThat(browser.errors()).singleElement().asString().contains("412");
+        browser.type("#entity [name=name]", "Grüner Hof", Keys.ENTER);
+        browser.sees("#inspector", "Grüner Hof", "zone/gruner-hof");
+        MqttTestClient client = started.add(MqttTestClient.builder(port, "yard")
+                .credentials("admin", "secret")
+                .build()
+                .connect());
+        String descriptor = "{\"stages\": [{\"references\": [\"zone/gruner-hof\"], \"categories\": [\"sensor\"]}]}";
+        client.subscribe("yard/inside", MqttQos.AT_LEAST_ONCE, "neighborhood", descriptor);
+        client.subscribe("yard/any", MqttQos.AT_LEAST_ONCE);
+        assertThat(isInside(client, "sensor/far")).isFalse();
+
+        browser.press("#inspector", "Edit");
+        browser.sees("#tool", "Drag a vertex");
+        browser.drag(0.02, 0, 0.004, 0.003);
+        browser.press("#entity", "Save");
+        await().atMost(TIMEOUT).until(() -> isInside(client, "sensor/far"));
+
+        browser.press("#inspector", "Edit");
+        browser.press("#entity", "Delete");
+        browser.press("dialog.question", "Delete");
+        await().atMost(TIMEOUT).until(() -> !isInside(client, "sensor/far"));
+        browser.sees(0.027, 0.009, BACKGROUND);
+    }
+
+    /** Publishes twice about the entity. The second message always arrives, and the first only in the neighborhood. */
+    private static boolean isInside(MqttTestClient client, String entity) {
+        client.received().clear();
+        client.publish("yard/inside", MqttQos.AT_LEAST_ONCE, "inside", "entity", entity);
+        client.publish("yard/any", MqttQos.AT_LEAST_ONCE, "any", "entity", entity);
+        await().until(() -> client.payloads().contains("any"));
+        return client.payloads().contains("inside");
     }
 
     @Test

@@ -73,7 +73,8 @@ function suggestId() {
     if (draft.stored || draft.hasOwnId) return;
     const [category] = chosenCategories();
     const slug = fold(field('name').value)
-        .match(/[\p{L}\p{N}]+/gu)
+        .normalize()
+        .match(/[\p{L}\p{M}\p{N}]+/gu)
         ?.join('-');
     const own = slug ?? (category && (categories.get(category) ?? 0) + 1);
     field('id').value = [category?.split('/').pop(), own].filter(Boolean).join('/');
