@@ -1,5 +1,6 @@
 package io.hereabouts.system;
 
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,8 +28,12 @@ import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
-/** Headless Chromium on the console's page. The map is centred on 0° 0°, and places are degrees near there. */
+/** Headless Chromium on the console's page. Places on the map are given as if it were centred on 0° 0° at zoom 14, as
+ * it is after {@link #open}. */
 final class Browser implements AutoCloseable {
+
+    /** The colour of a vehicle on the map. */
+    static final String VEHICLE = "#2444d6";
 
     private static final int ZOOM = 14;
     private static final double PIXELS_PER_DEGREE = (256 << ZOOM) / 360.0;
@@ -107,6 +112,16 @@ final class Browser implements AutoCloseable {
             find(selector).clear();
             find(selector).sendKeys(keys);
         });
+    }
+
+    /** Drops a file on the page by Chromium's own drag events, as from a file manager. */
+    void drop(Path file) {
+        Point at = pixel(0, 0);
+        Map<String, Object> data = Map.of(
+                "items", List.of(), "files", List.of(file.toAbsolutePath().toString()), "dragOperationsMask", 1);
+        for (String type : List.of("dragEnter", "dragOver", "drop")) {
+            driver.executeCdpCommand("Input.dispatchDragEvent", Map.of("type", type, "x", at.x, "y", at.y, "data", data));
+        }
     }
 
     /** Sends keys to whatever has the focus. */

@@ -51,7 +51,6 @@ class ConsolePageIT {
     private static final String STAGE_0 = "#2563eb";
     private static final String STAGE_1 = "#db2777";
     private static final String LIVE = "#0f766e";
-    private static final String VEHICLE = "#2444d6";
     private static final String LOWEST = "#5b3fc4";
 
     private final Started started = new Started();
@@ -190,7 +189,7 @@ class ConsolePageIT {
         browser.press("#inspector", "Publish");
         browser.sees("#events", "enter area", "bus/7");
         browser.keys(Keys.ESCAPE);
-        browser.sees(0.012, -0.02, VEHICLE);
+        browser.sees(0.012, -0.02, Browser.VEHICLE);
     }
 
     @Test
@@ -231,7 +230,7 @@ class ConsolePageIT {
         String payload = "{\"speed\": 57, \"door\": {\"state\": \"" + MARKUP + "\"}}";
         fix("van/1", "POINT (0.02 0.02)", "2026-05-04T12:00:00Z", payload);
         logIn("admin", "Now");
-        browser.sees(0.02, 0.02, VEHICLE);
+        browser.sees(0.02, 0.02, Browser.VEHICLE);
         browser.type("#now-search", "VAN/1");
         browser.press("#now-list", "van/1");
         browser.sees("#inspector .reading", "fleet/van/1", "2026", "speed", "57", "door.state", MARKUP);
