@@ -1,6 +1,5 @@
 package io.hereabouts.system;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +7,7 @@ import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +120,8 @@ final class Browser implements AutoCloseable {
         Map<String, Object> data = Map.of(
                 "items", List.of(), "files", List.of(file.toAbsolutePath().toString()), "dragOperationsMask", 1);
         for (String type : List.of("dragEnter", "dragOver", "drop")) {
-            driver.executeCdpCommand("Input.dispatchDragEvent", Map.of("type", type, "x", at.x, "y", at.y, "data", data));
+            driver.executeCdpCommand(
+                    "Input.dispatchDragEvent", Map.of("type", type, "x", at.x, "y", at.y, "data", data));
         }
     }
 

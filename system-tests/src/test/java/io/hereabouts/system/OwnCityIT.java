@@ -1,6 +1,5 @@
 package io.hereabouts.system;
 
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -10,6 +9,7 @@ import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,14 +128,17 @@ class OwnCityIT {
                 .small(256)
                 .arguments("replay", positions, "--mapping", "../docs/examples/austin-buses.json", "--kafka", kafka)
                 .start()) {
-            assertThat(replay.awaitExit(Duration.ofMinutes(2))).as(replay.output()).isZero();
+            assertThat(replay.awaitExit(Duration.ofMinutes(2)))
+                    .as(replay.output())
+                    .isZero();
         }
     }
 
     /** Waits until the process has printed a match of the pattern, and returns its first group. */
     private static String awaitOutput(ChildProcess process, String pattern) {
         return await().atMost(Duration.ofMinutes(3))
-                .failFast(() -> assertThat(process.isAlive()).as(process.output()).isTrue())
+                .failFast(
+                        () -> assertThat(process.isAlive()).as(process.output()).isTrue())
                 .until(() -> Pattern.compile(pattern).matcher(process.output()), Matcher::find)
                 .group(1);
     }
