@@ -8,6 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import net.sf.geographiclib.Geodesic;
+import net.sf.geographiclib.GeodesicMask;
+import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 
@@ -22,6 +25,8 @@ public record Nearest(int index, double metres) {
 
     /** No two points on the WGS 84 ellipsoid are farther apart, in metres. */
     private static final double ANTIPODES = 20_004_000;
+
+    private static final double MAX_METRES_PER_DEGREE = 111_700;
 
     /**
      * Finds the geometry that is nearest to the candidate. Geometries whose bounding boxes are farther away than the
@@ -48,7 +53,9 @@ public record Nearest(int index, double metres) {
         List<Envelope> reach = List.of();
         for (int index : order) {
             Geometry geometry = geometries.get(index);
-            if (best != null && reach.stream().noneMatch(geometry.getEnvelopeInternal()::intersects)) {
+            Envelope other = geometry.getEnvelopeInternal();
+            if (best != null
+                    && (reach.stream().noneMatch(other::intersects) || atLeast(box, other, budget) > best.metres)) {
                 continue;
             }
             PreparedReference reference = new PreparedReference(geometry);
@@ -61,6 +68,15 @@ public record Nearest(int index, double metres) {
             }
         }
         return Optional.ofNullable(best);
+    }
+
+    /** A lower bound of the distance between two boxes. Unlike a box around one of them, it is close for far boxes. */
+    private static double atLeast(Envelope a, Envelope b, WorkBudget budget) {
+        budget.spend(GeodesicPoint.GEODESIC_STEPS);
+        Coordinate from = a.centre();
+        Coordinate to = b.centre();
+        return Geodesic.WGS84.Inverse(from.y, from.x, to.y, to.x, GeodesicMask.DISTANCE).s12
+                - MAX_METRES_PER_DEGREE * (a.getDiameter() + b.getDiameter()) / 2;
     }
 
     private static double measure(Geometry candidate, PreparedReference reference, WorkBudget budget) {

@@ -53,7 +53,7 @@ final class PairWording {
      * that it fails are named.
      */
     String demand(Condition condition) {
-        if (condition instanceof Condition.Related related && related.relation() == Relation.DWITHIN) {
+        if (condition instanceof Condition.Related related && related.relation() == Relation.DWITHIN && metres > 0) {
             return "; the limit is " + Metres.exact(related.distance());
         }
         return holds(condition) ? "" : "; it must " + unmet(condition, true, false);
