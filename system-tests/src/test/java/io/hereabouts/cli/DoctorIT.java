@@ -8,10 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.launcher.Component;
 import io.hereabouts.launcher.EmbeddedKafka;
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Http;
 import java.net.URI;
@@ -25,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
@@ -162,15 +159,9 @@ class DoctorIT {
                 .isEqualTo(400);
 
         assertThat(admin.status("/clients?id=nobody&entity=zone/2")).isEqualTo(404);
-        // far from zone 1, and in the partition in which the neighborhood has zone 2
-        String far = IntStream.iterate(50, n -> n + 1)
-                .mapToObj(n -> "zone/" + n)
-                .filter(zone -> partition(zone) == partition("zone/2"))
-                .findFirst()
-                .orElseThrow();
-        CommandResult outside = explain("--client", "explained", "--entity", far);
+        CommandResult outside = explain("--client", "explained", "--entity", "zone/1");
         assertThat(outside.code()).isEqualTo(1);
-        assertThat(outside.out()).containsPattern("^No: " + far + " is [0-9.]+ k?m from .*zone/1.*; it must touch it");
+        assertThat(outside.out()).startsWith("No: zone/1 is a reference of stage 0");
         CommandResult nobody = explain("--client", "nobody", "--entity", "zone/2", "--json");
         assertThat(nobody.code()).isEqualTo(1);
         assertThat(nobody.out().strip()).startsWith("{\"verdict\":{\"outcome\":\"not-delivered\",\"reason\":");
@@ -251,10 +242,6 @@ class DoctorIT {
         List<String> all = new ArrayList<>(List.of("explain"));
         all.addAll(List.of(args));
         return run(all.toArray(String[]::new));
-    }
-
-    private static int partition(String entity) {
-        return Partitions.partitionOf(EntityId.of(entity), 12);
     }
 
     @Test
