@@ -28,7 +28,8 @@ import org.locationtech.jts.simplify.DouglasPeuckerSimplifier;
  * Makes Mapbox Vector Tiles of the world. No state.
  *
  * <p>The layer {@code world} has the entities in drawing order, large polygons first. The layer {@code labels} has one
- * point for each named area. That point is in only one tile, so an area that spans several tiles is labelled once.
+ * point for each area that is named or large. That point is in only one tile, so an area that spans several tiles is
+ * labelled once.
  */
 final class TileEncoder {
 
@@ -40,11 +41,16 @@ final class TileEncoder {
 
     // in pixels
     private static final int MARGIN = 16;
+    private static final int MIN_UNNAMED_LABEL_SIZE = 50;
     private static final double TOLERANCE = 0.25;
 
     private record Candidate(PhysicalEntity entity, Category category, int dimension, Envelope pixels) {
         double size() {
             return pixels.maxExtent();
+        }
+
+        boolean hasLabel() {
+            return dimension == 2 && (size() >= MIN_UNNAMED_LABEL_SIZE || WorldIndex.name(entity) != null);
         }
     }
 
@@ -66,7 +72,7 @@ final class TileEncoder {
                     JtsAdapter.createTileGeom(simple, square, clip, simple.getFactory(), MvtLayerParams.DEFAULT, null);
             if (clipped != null && !clipped.isEmpty()) {
                 features.add(feature(clipped, candidate));
-                if (candidate.dimension() == 2 && WorldIndex.name(candidate.entity()) != null) {
+                if (candidate.hasLabel()) {
                     label(simple, candidate, square).ifPresent(labels::add);
                 }
             }

@@ -7,21 +7,24 @@ const { Circle, Fill, Stroke, Style, Text } = ol.style;
 const METRES_PER_PIXEL_AT_ZOOM_0 = 156543;
 const SITE_COLOURS = 4;
 const NEVER = Infinity;
+const REGIONS = ['district', 'boundary', 'place'];
 
 /**
- * What a category means on the map. The first kind whose `words` contain a level of the category counts. The words
- * cover the import of OpenStreetMap and the names that people commonly choose.
+ * What a category means on the map. The first kind whose `words` contain a level of the category counts, provided
+ * that the category begins with one of these words. They cover OpenStreetMap and the names that people commonly choose.
  *
  * - `colour` is the name of a variable `--map-…` in the style sheet.
  * - `from` is the zoom at which the kind appears, and `named` the zoom at which its lines or points get names.
  * - `width` is that of a line in pixels at zoom 16, and `casing` the colour of its border.
  */
 const KINDS = {
-    path: { words: 'path footway cycleway track', colour: 'path', from: 16, width: 1, dash: [3, 2], named: 18 },
-    service: { words: 'service driveway', colour: 'road', casing: 'casing', from: 15, width: 3, named: 17 },
+    district: { words: 'zone zones district districts', colour: 'border', text: 'border-text' },
+    building: { words: 'building', colour: 'building', from: 13 },
+    path: { words: 'path footway cycleway track', colour: 'path', from: 16, width: 1.2, dash: [3, 2], named: 18 },
+    service: { words: 'service driveway', colour: 'road', casing: 'casing', from: 16, width: 3, named: 17 },
     major: { words: 'major motorway trunk primary', colour: 'major', casing: 'major-casing', width: 10, named: 14 },
     minor: { words: 'minor secondary tertiary', colour: 'minor', casing: 'minor-casing', width: 8, named: 14 },
-    street: { words: 'road highway street', colour: 'road', casing: 'casing', from: 12, width: 5.5, named: 16 },
+    street: { words: 'road highway street', colour: 'road', casing: 'casing', from: 11, width: 5.5, named: 16 },
     subway: { words: 'subway abandoned razed disused proposed', colour: 'rail', from: 17, width: 0.8, dash: [2, 4] },
     rail: { words: 'rail light_rail tram narrow_gauge', colour: 'rail', width: 1.2 },
     water: { words: 'water waterway river lake basin', colour: 'water', width: 4, text: 'water-text', named: 14 },
@@ -31,12 +34,11 @@ const KINDS = {
         colour: 'green',
         text: 'green-text',
     },
-    building: { words: 'building', colour: 'building', from: 14 },
     field: { words: 'farmland orchard vineyard', colour: 'field' },
     land: { words: 'landuse', colour: 'land' },
     paved: { words: 'parking square bridge road-area', colour: 'paved', from: 13 },
-    district: { words: 'zone district districts quarter boundary', colour: 'border', text: 'border-text' },
-    place: { words: 'place', colour: 'land', text: 'border-text', named: 12 },
+    boundary: { words: 'boundary', colour: 'border', from: 14, width: 0.8, dash: [5, 4], text: 'border-text' },
+    place: { words: 'place', colour: 'land', text: 'border-text', from: 14, named: 14 },
     detail: {
         words: `aerialway aeroway amenity barrier craft emergency healthcare historic leisure man_made military natural
             office power railway shop tourism traffic transit`,
@@ -47,26 +49,45 @@ const KINDS = {
 };
 
 /** A category that is not in KINDS is the user's own, such as stops, depots or customers. Those stand out. */
-const SITE = { width: 3, named: 15 };
+const SITE = { name: 'site', colour: 'site-2', text: 'site-2', from: 0, width: 3, named: 16 };
 
-/** From the bottom to the top. Areas of the same level lie on each other by size, the smallest on top. */
-const LEVELS = 'ground water paved building site-area path rail casing service street minor major district detail site';
-const level = (name) => LEVELS.split(' ').indexOf(name);
+/** OpenStreetMap has points in most categories, such as the entrance of a car park. They all look the same. */
+const POINT = { name: 'detail', from: 17, named: 18, text: 'text' };
+
+/** The drawing order, from the bottom to the top. Within a level, the smallest area is on top. */
+const LEVELS = 'ground band water paved building tint line casing service street minor major outline point site'.split(
+    ' ',
+);
+const level = (name) => LEVELS.indexOf(name);
 
 /** Where names would overlap, the later kind is shown. */
-const LABEL_PRIORITY = 'detail building street minor major water green place site district'.split(' ');
+const LABEL_PRIORITY = 'detail building street minor major place water green site district'.split(' ');
+const labelLevel = (name) => 100 + LABEL_PRIORITY.indexOf(name);
+
+/** An area gets its name when it is so many pixels wide. */
+const MIN_NAMED_SIZE = { site: 10, district: 55, green: 50, wood: 50, water: 50, paved: 55, boundary: 280 };
+
+/** With up to so many top-level categories, nothing is a detail that could wait for a higher zoom. */
+const FEW_CATEGORIES = 3;
+let showsFew = false;
+
+/** Tells the style which top-level categories the map shows. If only shops are shown, they show at every zoom. */
+export function setShownCategories(names) {
+    showsFew = names.length <= FEW_CATEGORIES;
+}
 
 const hash = (text) => [...text].reduce((sum, letter) => sum + letter.codePointAt(0), 0);
+
+const findKind = (levels) =>
+    Object.keys(KINDS).find((name) => KINDS[name].words.split(/\s+/).some((word) => levels.includes(word)));
 
 function kindOf(category) {
     return cached(`kind ${category}`, () => {
         const levels = category.split('/');
-        const own = `site-${hash(levels.slice(0, 2).join()) % SITE_COLOURS}`;
-        const [name, kind] = (levels[0] !== 'site' &&
-            Object.entries(KINDS).find(([, { words }]) =>
-                words.split(/\s+/).some((word) => levels.includes(word)),
-            )) || ['site', { ...SITE, colour: own, text: own }];
-        return { name, from: 0, named: NEVER, width: 1, text: 'text', ...kind };
+        const name = findKind([levels[0]]) && findKind(levels);
+        const own = `site-${hash(levels.slice(0, 2).join('')) % SITE_COLOURS}`;
+        const kind = name ? { name, ...KINDS[name] } : { ...SITE, colour: own, text: own };
+        return { from: 0, named: NEVER, width: 1, text: 'text', ...kind };
     });
 }
 
@@ -78,26 +99,34 @@ const clamp = (value, min, max) => Math.min(max, Math.max(min, value));
 /** The colour that stands for a category in a legend. */
 export function categoryColour(category) {
     const kind = kindOf(category);
-    return paint(kind.casing ?? kind.colour);
+    // Most colours of the map are too pale for a small swatch.
+    return paint(kind.text !== 'text' ? kind.text : kind.name === 'major' ? 'major' : 'point');
 }
 
 function pointStyles(kind, zoom) {
     const circle = (options) => new Circle({ declutterMode: 'none', ...options });
     if (kind.name === 'site') {
-        const radius = clamp(0.6 * zoom - 5.2, 1.8, 5);
+        const radius = clamp(0.6 * zoom - 5.6, 1.8, 5);
         const color = paint(kind.colour);
-        const look = zoom < 14 ? { fill: fill(color) } : { fill: fill(paint('road')), stroke: stroke(color, 1.75) };
-        return [new Style({ zIndex: level('site'), image: circle({ radius, ...look }) })];
+        if (zoom < 15)
+            return [new Style({ zIndex: level('site'), image: circle({ radius, fill: fill(faded(color, 0.65)) }) })];
+        // As an obstacle, a site keeps the names of streets from covering it.
+        const image = circle({
+            radius,
+            fill: fill(paint('road')),
+            stroke: stroke(color, 1.75),
+            declutterMode: 'obstacle',
+        });
+        return [new Style({ zIndex: labelLevel('place'), image })];
     }
     const image = circle({ radius: zoom < 18 ? 1.8 : 2.5, fill: fill(paint('point')) });
-    return [new Style({ zIndex: level('detail'), image })];
+    return [new Style({ zIndex: level('point'), image })];
 }
 
 function lineStyles(kind, zoom) {
     const color = paint(kind.colour);
     const width = Math.max(0.6, kind.width * (kind.casing ? 1.6 : 1.2) ** (Math.min(zoom, 20) - 16));
-    if (kind.name === 'district') return [new Style({ zIndex: level('district'), stroke: stroke(color, 1, [6, 4]) })];
-    const zIndex = level(LEVELS.includes(kind.name) ? kind.name : 'path');
+    const zIndex = level(kind.casing || kind.name === 'site' ? kind.name : 'line');
     if (!kind.casing) return [new Style({ zIndex, stroke: stroke(color, width, kind.dash) })];
     // A road that is too thin for a casing is drawn in the casing's colour.
     if (width < 2) return [new Style({ zIndex, stroke: stroke(paint(kind.casing), Math.max(0.6, width * 0.8)) })];
@@ -107,48 +136,45 @@ function lineStyles(kind, zoom) {
     ];
 }
 
-function areaStyles(kind, zoom) {
+/** @param tint a number that tells neighboring districts apart while the whole city is in view */
+function areaStyles(kind, zoom, tint) {
     const color = paint(kind.colour);
-    const area = (name, options) => new Style({ zIndex: level(name), ...options });
+    const filled = (name, color) => new Style({ zIndex: level(name), fill: fill(color) });
+    const outlined = (name, ...line) => new Style({ zIndex: level(name), stroke: stroke(...line) });
     switch (kind.name) {
         case 'site':
-            return [
-                area('site-area', { fill: fill(faded(color, 0.18)) }),
-                area('district', { stroke: stroke(color, 1.75) }),
-            ];
+            return [filled('tint', faded(color, 0.18)), outlined('outline', color, 2)];
         case 'district':
             return [
-                area('ground', { fill: fill(faded(color, 0.05)) }),
-                area('district', { stroke: stroke(faded(color, 0.8), zoom < 13 ? 1 : 1.4) }),
+                zoom < 13 ? filled('ground', faded(paint(`site-${tint}`), 0.09)) : filled('ground', faded(color, 0.03)),
+                // A border often follows a road. The wide line shows on both sides of that road.
+                outlined('band', faded(color, 0.16), clamp(3 * zoom - 34, 1, 18)),
+                outlined('outline', faded(color, zoom < 14 ? 0.8 : 0.4), 1.1),
             ];
+        case 'boundary':
+            return [outlined('line', color, kind.width, kind.dash)];
         case 'building':
-            return [area('building', { fill: fill(color), stroke: zoom < 17 ? null : stroke(paint('casing'), 0.6) })];
+            return [filled('building', color), ...(zoom < 17 ? [] : [outlined('building', paint('casing'), 0.6)])];
         case 'water':
-            return [area('water', { fill: fill(color) })];
+            return [filled('water', color)];
         case 'detail':
         case 'place':
-            return [area('ground', { fill: fill(faded(paint('detail'), 0.15)) })];
+            return [filled('ground', faded(paint('detail'), 0.15))];
         default:
             return kind.casing || ['paved', 'path'].includes(kind.name)
-                ? [area('paved', { fill: fill(paint('paved')) })]
-                : [area('ground', { fill: fill(color) })];
+                ? [filled('paved', paint('paved'))]
+                : [filled('ground', color)];
     }
 }
 
 /** @param placement `line` along a line, `point` below a point, or `area` in the middle of an area */
 function labelStyle(kind, placement) {
-    const isRegion = ['district', 'place'].includes(kind.name);
-    const font = isRegion
-        ? '600 11px'
-        : kind.name === 'site'
-          ? '600 11px'
-          : kind.text === 'text'
-            ? '11px'
-            : 'italic 11px';
+    const isNature = ['water', 'wood', 'green'].includes(kind.name);
+    const isBold = REGIONS.includes(kind.name) || (kind.name === 'site' && placement === 'area');
     return new Style({
-        zIndex: 100 + LABEL_PRIORITY.indexOf(kind.name),
+        zIndex: labelLevel(kind.name) + (placement === 'area' ? 0.5 : 0),
         text: new Text({
-            font: `${font} Inter, system-ui, sans-serif`,
+            font: `${isNature ? 'italic' : isBold ? 600 : 400} 11px Inter, system-ui, sans-serif`,
             placement: placement === 'line' ? 'line' : 'point',
             maxAngle: Math.PI / 8,
             textBaseline: placement === 'point' ? 'top' : 'middle',
@@ -165,14 +191,11 @@ const wrapped = (name) => name.replace(/(.{1,18}|\S+)(\s+|$)/g, '$1\n').trim();
 
 function label(feature, kind, placement) {
     const style = cached(`label ${kind.name} ${kind.text} ${placement}`, () => labelStyle(kind, placement));
-    const name = String(feature.get('name')).slice(0, 60);
+    const name = String(feature.get('name') ?? feature.get('id')).replace(/^(.{48}).+/su, '$1…');
     const text = placement === 'line' ? name : wrapped(name);
-    style.getText().setText(['district', 'place'].includes(kind.name) ? text.toUpperCase() : text);
+    style.getText().setText(REGIONS.includes(kind.name) ? text.toUpperCase() : text);
     return style;
 }
-
-/** An area gets its name when it is so many pixels wide. */
-const MIN_NAMED_SIZE = { site: 10, district: 55, green: 35, wood: 35, water: 35, paved: 25 };
 
 /** Styles a feature of the world's vector tiles. */
 export function worldStyle(feature, resolution) {
@@ -180,18 +203,19 @@ export function worldStyle(feature, resolution) {
     const category = feature.get('category');
     const own = kindOf(category);
     if (feature.get('layer') === 'labels') {
-        const fits = zoom >= own.from && feature.get('size') >= (MIN_NAMED_SIZE[own.name] ?? 70);
-        return fits ? label(feature, own, 'area') : undefined;
+        const fits = zoom >= own.from && feature.get('size') >= (MIN_NAMED_SIZE[own.name] ?? 100);
+        // A site or a district without a name is labelled with its id.
+        const isWanted = feature.get('name') || ['site', 'district'].includes(own.name);
+        return fits && isWanted ? label(feature, own, 'area') : undefined;
     }
     const shape = dimension(feature);
-    // OpenStreetMap has points in most categories, such as the entrance of a car park. They are all details.
-    const kind = shape === 0 && !['site', 'place'].includes(own.name) ? POINT : own;
-    if (zoom < kind.from) return undefined;
-    const styles = cached(`world ${shape} ${zoom} ${kind.name} ${kind.colour}`, () =>
-        [pointStyles, lineStyles, areaStyles][shape](kind, zoom),
+    const isDetail = shape === 0 ? !['site', 'place'].includes(own.name) : own.name === 'detail';
+    const kind = !isDetail ? own : showsFew ? SITE : shape === 0 ? POINT : own;
+    if (zoom < kind.from && !showsFew) return undefined;
+    const tint = kind.name === 'district' ? hash(feature.get('id')) % SITE_COLOURS : 0;
+    const styles = cached(`world ${shape} ${zoom} ${kind.name} ${kind.colour} ${tint}`, () =>
+        [pointStyles, lineStyles, areaStyles][shape](kind, zoom, tint),
     );
     if (shape === 2 || zoom < kind.named || !feature.get('name')) return styles;
     return [...styles, label(feature, kind, shape === 1 ? 'line' : 'point')];
 }
-
-const POINT = { name: 'detail', from: 17, named: 18, text: 'text' };

@@ -8,9 +8,10 @@ import { state, update, watch } from './state.js';
 import { overlayStyle, scheme } from './styles.js';
 
 export const geoJson = new ol.format.GeoJSON({ featureProjection: 'EPSG:3857' });
-export const tiles = new ol.source.VectorTile({ format: new ol.format.MVT(), maxZoom: 18 });
+// Each tile is drawn once into an image. Between two zooms the map takes the finer tiles, which keeps lines sharp.
+export const tiles = new ol.source.VectorTile({ format: new ol.format.MVT(), maxZoom: 18, zDirection: -1 });
 
-const world = new ol.layer.VectorTile({ source: tiles, style: worldStyle, declutter: true, renderMode: 'vector' });
+const world = new ol.layer.VectorTile({ source: tiles, style: worldStyle, declutter: true });
 const view = new ol.View({ center: [0, 0], zoom: 2, maxZoom: 22, enableRotation: false });
 
 export const map = new ol.Map({

@@ -1,7 +1,7 @@
 // The view World: search and categories. It keeps the tiles at the newest world version.
 
 import { get, latest, poll, session } from './api.js';
-import { categoryColour } from './basemap.js';
+import { categoryColour, setShownCategories } from './basemap.js';
 import {
     categories,
     childrenOf,
@@ -94,6 +94,7 @@ function branch(name) {
 
 function render() {
     if (!world) return;
+    setShownCategories(childrenOf('').filter((name) => !hidden().includes(name)));
     // A new URL makes OpenLayers load the tiles again. The version is in the fragment, which is not sent.
     tiles.setUrl(`api/tiles/{z}/{x}/{y}?${new URLSearchParams(hideParameters())}#${world.version}`);
     $('world-size').textContent = count(world.entities, 'entity', 'entities');

@@ -130,6 +130,22 @@ public final class Demo {
      *     came
      */
     public boolean run(Duration duration, CountDownLatch end) throws InterruptedException {
+        // The buses start first, so that the map shows them as early as possible.
+        DemoBuses buses = new DemoBuses(town, host, port);
+        buses.start(trace);
+        DemoBuses.Totals events;
+        Guarantees guarantees;
+        try {
+            guarantees = runDetectors(duration, end);
+        } finally {
+            events = buses.stop(IDLE_TIMEOUT);
+        }
+        awaitDeliveries();
+        subscribers.forEach(DemoSubscriber::stop);
+        return report(guarantees, events);
+    }
+
+    private Guarantees runDetectors(Duration duration, CountDownLatch end) throws InterruptedException {
         subscribers.add(neighborhood("one-stage", ONE_STAGE));
         subscribers.add(neighborhood("two-stage", TWO_STAGES));
         subscribers.add(neighborhood("boolean", BOOLEAN));
@@ -146,17 +162,8 @@ public final class Demo {
             });
             trace.accept("subscribed " + subscriber.subscription().client());
         }
-        DemoBuses buses = new DemoBuses(town, host, port);
-        buses.start(trace);
-        DemoBuses.Totals events;
-        try {
-            publish(duration, end, oracle, guarantees);
-        } finally {
-            events = buses.stop(IDLE_TIMEOUT);
-        }
-        awaitDeliveries();
-        subscribers.forEach(DemoSubscriber::stop);
-        return report(guarantees, events);
+        publish(duration, end, oracle, guarantees);
+        return guarantees;
     }
 
     private DemoSubscriber neighborhood(String name, String descriptor) {
