@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Utils;
@@ -107,6 +108,8 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private boolean run(Path directory, Duration limit, CountDownLatch end) throws Exception {
+        // Generating the town takes most of a second, so it overlaps with the start of the HTTP server.
+        CompletableFuture<Town> town = CompletableFuture.supplyAsync(() -> Town.generate(Town.DEFAULT_SEED));
         // nothing of the user's own settings: the demo must not touch a real system
         StackSettings settings = Settings.load(
                 Optional.empty(),
@@ -128,10 +131,9 @@ public final class DemoCommand implements Callable<Integer> {
         spec.commandLine()
                 .getErr()
                 .println("starting Kafka, resolver, router, tracker and an MQTT edge in this process …");
-        Town town = Town.generate(Town.DEFAULT_SEED);
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
-                EmbeddedStack stack =
-                        EmbeddedStack.launch(settings, endpoint.metrics(), town.entities(), health, line -> {})) {
+                EmbeddedStack stack = EmbeddedStack.launch(
+                        settings, endpoint.metrics(), town.join().entities(), health, line -> {})) {
             String console =
                     "console: " + stack.startConsole(endpoint.metrics()).url();
             stack.serve(endpoint);
@@ -140,15 +142,14 @@ public final class DemoCommand implements Callable<Integer> {
                 print(console);
                 return new FieldDemo(directory.resolve("bus"), stack.mqttPort(), rate, this::print).run(limit, end);
             }
-            print("A town with " + town.busLines().size() + " bus lines and "
-                    + town.all("detector").size() + " traffic detectors is running"
-                    + (duration == null ? " until Ctrl-C." : " for " + duration + "."));
+            print("A town with buses and traffic detectors is running "
+                    + (duration == null ? "until Ctrl-C." : "for " + duration + "."));
             print("MQTT: 127.0.0.1:" + stack.mqttPort() + ", try: ./hereabouts sub -p " + stack.mqttPort()
                     + " -t 'vehicles/#' -v");
             print("metrics and health: http://127.0.0.1:" + endpoint.port() + "/metrics, /health/ready");
             print(console);
             Consumer<String> trace = verbose ? line -> printOrEnd(line, end) : line -> {};
-            return new Demo(town, "127.0.0.1", stack.mqttPort(), rate, endpoint.metrics(), this::print, trace)
+            return new Demo(town.join(), "127.0.0.1", stack.mqttPort(), rate, endpoint.metrics(), this::print, trace)
                     .run(limit, end);
         }
     }

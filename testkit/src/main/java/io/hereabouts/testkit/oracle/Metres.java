@@ -27,7 +27,20 @@ final class Metres {
         if (a.isEmpty() || b.isEmpty() || surelyFarther(a.getEnvelopeInternal(), b.getEnvelopeInternal(), metres)) {
             return false;
         }
-        return distance(a, b) <= metres;
+        return a.intersects(b) ? metres >= 0 : hasCornerWithin(a, b, metres) || hasCornerWithin(b, a, metres);
+    }
+
+    private static boolean hasCornerWithin(Geometry corners, Geometry edges, double metres) {
+        List<Coordinate[]> pieces = pieces(edges);
+        for (Coordinate corner : corners.getCoordinates()) {
+            for (Coordinate[] piece : pieces) {
+                if (!surelyFarther(new Envelope(corner), new Envelope(piece[0], piece[1]), metres)
+                        && toPiece(corner, piece[0], piece[1]) <= metres) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     static double distance(Geometry a, Geometry b) {
