@@ -31,7 +31,6 @@ final class EntitySearch {
     private enum Rank {
         EQUAL_ID,
         EQUAL_NAME,
-        START_OF_NAME,
         START_OF_WORDS,
         PART_OF_NAME,
         OTHER_TEXT,
@@ -62,7 +61,6 @@ final class EntitySearch {
 
         private final String text;
         private final List<String> words;
-        private final String atStart;
         private final String whole;
 
         Query(String text) {
@@ -73,8 +71,7 @@ final class EntitySearch {
                     .distinct()
                     .sorted(Comparator.comparingInt(String::length).reversed())
                     .toList();
-            this.atStart = "\n" + folded;
-            this.whole = atStart + "\n";
+            this.whole = "\n" + folded + "\n";
         }
 
         Rank rank(Entry entry) {
@@ -92,9 +89,6 @@ final class EntitySearch {
             }
             if (entry.names().contains(whole)) {
                 return entry.entity().id().value().equals(text) ? Rank.EQUAL_ID : Rank.EQUAL_NAME;
-            }
-            if (entry.names().contains(atStart)) {
-                return Rank.START_OF_NAME;
             }
             return words.stream().allMatch(word -> hasWordStartingWith(entry.names(), word))
                     ? Rank.START_OF_WORDS
@@ -149,7 +143,7 @@ final class EntitySearch {
         };
     }
 
-    /** Tells why an entity was found: a property as {@code key=value} that has a word which the id and the name lack. */
+    /** Tells why an entity was found: a property, as {@code key=value}, with a word that id and name lack. */
     static Optional<String> matchingProperty(PhysicalEntity entity, String text) {
         String names = Entry.of(entity).names();
         List<String> missing = new Query(text)

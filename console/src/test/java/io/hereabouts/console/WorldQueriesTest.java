@@ -47,8 +47,8 @@ class WorldQueriesTest {
                         "mitte",
                         entity("a/1", SQUARE, "suburb", "Mitte"),
                         entity("a/2", SQUARE, "name", "Stadtmitte"),
-                        entity("a/3", SQUARE, "name", "Rathaus Mitte"),
-                        entity("a/4", SQUARE, "name", "Mittelweg"),
+                        entity("a/3", POINT, "name", "Mittelweg"),
+                        entity("a/4", SQUARE, "name", "Berlin-Mitte"),
                         entity("a/5", POINT, "name", "Mitte"),
                         entity("a/6", SQUARE, "name", "Mitte"),
                         entity("mitte", POINT, "name", "Centre")))

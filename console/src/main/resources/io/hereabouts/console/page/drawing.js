@@ -236,6 +236,8 @@ async function open({ type, stored, etag }) {
         onescape: () => isUnsaved() || close(),
     });
     render();
+    map.updateSize();
+    if (shape.extent() && !ol.extent.intersects(map.getView().calculateExtent(), shape.extent())) fit(shape.extent());
     form.scrollIntoView({ block: 'nearest' });
     $('map').focus({ preventScroll: true });
 }

@@ -112,8 +112,8 @@ addEventListener('keydown', ({ key }) => key === 'Escape' && (tool?.escape ? too
 watch(['view'], () => use(null));
 
 /**
- * Gives the clicks to a tool `{hint, click, enter, escape, end}`, or to none. By default, Enter is a click at the centre
- * and Escape ends the tool. A tool without a hint fills the bar `#tool` itself.
+ * Gives the clicks to a tool `{hint, click, enter, escape, end}`, or to none. By default, Enter is a click at the
+ * centre, and Escape ends the tool. A tool without a hint fills the bar `#tool` itself.
  */
 export function use(next) {
     tool?.end?.();

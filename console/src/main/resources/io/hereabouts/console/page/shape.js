@@ -278,8 +278,9 @@ const loadNeighbours = latest(
 
 export const shape = {
     /**
-     * Begins to reshape the GeoJSON `geometry` of the entity `id`, or else to draw a `type`: Polygon, Circle, LineString
-     * or Point. Calls `onchange` after each change, `ondrawn` when a drawing is finished, and `onescape` for that key.
+     * Begins to reshape the GeoJSON `geometry` of the entity `id`, or else to draw a `type`: Polygon, Circle,
+     * LineString or Point. Calls `onchange` after each change, `ondrawn` when a drawing is finished, and `onescape`
+     * for that key.
      */
     open({ id, geometry, type, ...listeners }) {
         shape.close();

@@ -33,7 +33,7 @@ let zoomed = {};
 
 const notify = (error) => fill($('map-notice'), error.message);
 
-/** Shows the place with the most entities of a category. If it is in several cities, each further call shows the next. */
+/** Shows the place with the most entities of a category. If there are several, each further call shows the next. */
 async function zoomTo(category) {
     const { clusters } = await get('world/clusters', { category });
     if (!clusters.length)
