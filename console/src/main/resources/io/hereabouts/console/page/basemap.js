@@ -30,7 +30,8 @@ const KINDS = {
     water: { words: 'water waterway river lake basin', colour: 'water', width: 4, text: 'water-text', named: 14 },
     wood: { words: 'forest wood scrub', colour: 'wood', text: 'green-text' },
     green: {
-        words: 'park garden grass grassland meadow cemetery allotments village_green recreation_ground pitch playground',
+        words: `park garden grass grassland meadow cemetery allotments village_green recreation_ground pitch
+            playground`,
         colour: 'green',
         text: 'green-text',
     },

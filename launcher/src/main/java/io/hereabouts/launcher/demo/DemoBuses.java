@@ -36,7 +36,7 @@ final class DemoBuses {
     private static final int BUSES_PER_LINE = 4;
     private static final int REPORTS_BEFORE_BREAKDOWN = 3;
 
-    /** With this delay, the first line's bus leaves the depot at the start, the second's waits, and the third's arrives. */
+    /** With this delay, one bus leaves the depot at the start, one waits there, and one is about to arrive. */
     private static final int SECONDS_BETWEEN_LINES = 90;
 
     /** @param isExact whether each bus's events were the expected ones, in order */

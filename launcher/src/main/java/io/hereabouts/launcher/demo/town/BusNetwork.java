@@ -109,7 +109,7 @@ final class BusNetwork {
         return reports;
     }
 
-    /** Returns the stop in the middle of a section. Builds one if no other is near, and names it after a side street. */
+    /** Returns the stop in the middle of a section. If no stop is near, builds one, named after a side street. */
     private Optional<Stop> stopAt(Section section) {
         LengthIndexedLine line = new LengthIndexedLine(section.line());
         double middle = line.getEndIndex() / 2;
