@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -54,6 +55,9 @@ public record MappingGuess(String json, List<String> doubts) {
         Set<String> used = new HashSet<>(time.columns());
 
         putEntity(mapping, table, file, doubts).ifPresent(used::add);
+        if (distinctRows(table, used) < 0.99 * distinctRows(table, table.columns())) {
+            doubts.add("Different rows have the same entity and time. Check whether \"entity\" needs a second column.");
+        }
         putTime(mapping.putObject("time"), time, zone, doubts);
         table.lonLat().ifPresent(columns -> {
             mapping.putObject("location")
@@ -75,6 +79,13 @@ public record MappingGuess(String json, List<String> doubts) {
             throw new InvalidFileException(file, "cannot be replayed as it is: " + e.getMessage());
         }
         return new MappingGuess(json, List.copyOf(doubts));
+    }
+
+    private static long distinctRows(TableSample table, Collection<String> columns) {
+        return table.rows().stream()
+                .map(row -> columns.stream().map(row::get).toList())
+                .distinct()
+                .count();
     }
 
     /** Reads the first rows, and adds the keys that say how the file is written to {@code notation}. */

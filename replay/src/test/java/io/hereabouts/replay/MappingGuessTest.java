@@ -89,6 +89,15 @@ class MappingGuessTest {
     }
 
     @Test
+    void shouldDoubtAnIdThatSeveralEntitiesShare() throws IOException {
+        assertThat(guess("a.csv", "operator,vehicle,ts\na,1,1709280000\nb,1,1709280000\n")
+                        .doubts())
+                .singleElement()
+                .asString()
+                .contains("needs a second column");
+    }
+
+    @Test
     void shouldNotMistakeLargeNumbersForTimes() {
         assertThatThrownBy(() -> guess("a.csv", "id,count\n9000001786,1709280000\n"))
                 .hasMessageContaining("no column with times was recognized among [id, count]");

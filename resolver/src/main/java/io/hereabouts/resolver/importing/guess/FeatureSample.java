@@ -79,23 +79,28 @@ record FeatureSample(List<RawFeature> features) {
                         .isEmpty());
     }
 
-    /** Explains why most coordinates are not longitude and latitude; empty if they may be. */
+    /** Explains why nearly all coordinates are not longitude and latitude; empty if they may be. */
     Optional<String> coordinateProblem() {
         List<Coordinate> positions = features.stream()
                 .map(feature ->
                         feature.geometry() == null ? null : feature.geometry().getCoordinate())
                 .filter(Objects::nonNull)
                 .toList();
-        if (mostly(positions, each -> Math.abs(each.x) > 360 || Math.abs(each.y) > 360)) {
+        if (nearlyAll(positions, each -> Math.abs(each.x) > 360 || Math.abs(each.y) > 360)) {
             return Optional.of("The coordinates are too large for degrees, so they are probably projected, as in UTM."
                     + " Convert the file to WGS 84 longitude and latitude, for example with"
                     + " 'ogr2ogr -s_srs EPSG:CODE -t_srs EPSG:4326'.");
         }
-        if (mostly(positions, each -> Math.abs(each.x) <= 90 && Math.abs(each.y) > 90)) {
-            return Optional.of("Longitude and latitude seem to be swapped, because most latitudes are beyond 90°."
+        if (nearlyAll(positions, each -> Math.abs(each.x) <= 90 && Math.abs(each.y) > 90)) {
+            return Optional.of("Longitude and latitude seem to be swapped, because the latitudes are beyond 90°."
                     + " Exchange the two columns. In GeoJSON and WKT, the longitude must come first.");
         }
         return Optional.empty();
+    }
+
+    /** A file with more valid rows than that is imported, and the other rows are rejected one by one. */
+    private static <T> boolean nearlyAll(List<T> items, Predicate<T> test) {
+        return items.stream().filter(test).count() > 0.95 * items.size();
     }
 
     private static <T> boolean mostly(List<T> items, Predicate<T> test) {

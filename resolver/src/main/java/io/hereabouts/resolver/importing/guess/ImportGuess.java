@@ -19,7 +19,6 @@ import static io.hereabouts.resolver.importing.guess.ImportOption.WKT;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.resolver.importing.CountedFile;
 import io.hereabouts.resolver.importing.CsvFile;
-import io.hereabouts.resolver.importing.CsvLayout;
 import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.ReadProgress;
 import io.hereabouts.resolver.importing.WorldFile;
@@ -122,17 +121,23 @@ public record ImportGuess(
         ImportChoices choices = withGeometry(given, table)
                 .with(SEPARATOR, csv.separator() == '\t' ? "tab" : String.valueOf(csv.separator()))
                 .with(ENCODING, csv.encoding().name());
-        CsvLayout layout = choices.layout();
         Optional<String> problem = missingColumn(choices, table);
-        FeatureSample sample = problem.isPresent()
-                ? FeatureSample.EMPTY
-                : FeatureSample.read(new CsvFile(file, layout, NO_RULES), progress);
+        FeatureSample sample = choices.hasAny(LON, WKT) ? sampleOfCsv(file, choices, progress) : FeatureSample.EMPTY;
         return new ImportGuess(
                 file,
                 Format.CSV,
                 table.columns(),
                 withEntities(choices, sample, table, noun),
                 problem.or(sample::coordinateProblem));
+    }
+
+    private static FeatureSample sampleOfCsv(Path file, ImportChoices choices, ReadProgress progress) {
+        try {
+            return FeatureSample.read(new CsvFile(file, choices.layout(), NO_RULES), progress);
+        } catch (IOException e) {
+            // The import reports a bad header itself. The user needs the guess to correct the options.
+            return FeatureSample.EMPTY;
+        }
     }
 
     private static ImportChoices withGeometry(ImportChoices given, TableSample table) {

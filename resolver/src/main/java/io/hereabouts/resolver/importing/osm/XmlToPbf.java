@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -27,6 +28,7 @@ import javax.xml.stream.XMLStreamReader;
 final class XmlToPbf {
 
     private static final int XML_ELEMENTS_PER_BLOCK = 8_000;
+    private static final Pattern NUMBER = Pattern.compile("[-+\\d.]{1,64}([eE][-+]?\\d{1,3})?");
 
     private final XMLStreamReader xml;
     private final BlockOutputStream pbf;
@@ -143,6 +145,10 @@ final class XmlToPbf {
     private BigDecimal number(String name) throws XMLStreamException {
         String text = attribute(name);
         try {
+            // converting a number with very many digits, or with a huge exponent, would take minutes
+            if (!NUMBER.matcher(text).matches()) {
+                throw new NumberFormatException();
+            }
             return new BigDecimal(text);
         } catch (NumberFormatException e) {
             throw new XMLStreamException(

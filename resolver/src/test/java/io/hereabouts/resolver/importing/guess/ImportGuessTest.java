@@ -56,9 +56,22 @@ class ImportGuessTest {
     }
 
     @Test
+    void shouldGuessNoGeometryForMovingEntities() throws IOException {
+        PhysicalEntity bus =
+                first(guess("buses.csv", "number;lon;lat\n7;1;2\n", UTF_8, Map.of(ImportOption.MOVING, "true")));
+
+        assertThat(bus.id().value()).isEqualTo("bus/7");
+        assertThat(bus.hasGeometry()).isFalse();
+    }
+
+    @Test
     void shouldReadWhatAGermanSpreadsheetWrites() throws IOException {
-        String text = "MQ_ID;DET_ID15;Straße;LÄNGE (WGS84);BREITE (WGS84);;\r\n"
-                + "A;TE1;Allee, Süd;13,19;52,43;;\r\nA;TE2;Weg;13,2;52,5;;\r\n";
+        String text =
+                """
+                MQ_ID;DET_ID15;Straße;LÄNGE (WGS84);BREITE (WGS84);;\r
+                A;TE1;Allee, Süd;13,19;52,43;;\r
+                A;TE2;Weg;13,2;52,5;;\r
+                """;
         for (Charset encoding : new Charset[] {ISO_8859_1, UTF_8, UTF_16}) {
             PhysicalEntity entity = first(guess("Detektoren_2022_07_20.csv", text, encoding, Map.of()));
 
@@ -103,6 +116,11 @@ class ImportGuessTest {
     void shouldSayWhyAFileHasNoUsableCoordinates(String text, String problem) throws IOException {
         assertThat(guess("a.csv", text.replace('~', '\n')).problem().orElseThrow())
                 .contains(problem);
+    }
+
+    @Test
+    void shouldNotRefuseAFileWhoseRowsMostlyHaveAPlaceholder() throws IOException {
+        assertThat(guess("a.csv", "lon,lat\n999,999\n999,999\n1,2\n").problem()).isEmpty();
     }
 
     @Test
