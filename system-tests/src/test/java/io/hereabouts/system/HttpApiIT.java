@@ -185,8 +185,8 @@ class HttpApiIT {
                         200, "POST", upload + "/import", preview.path("options").toString()))
                 .isEqualTo(preview.path("outcome"));
 
-        assertThat(reader.expect(200, "GET", "world", "").path("version").asLong())
-                .isEqualTo(before.path("version").asLong() + 1);
+        assertThat(reader.expect(200, "GET", "world", "").path("entities").asLong())
+                .isEqualTo(before.path("entities").asLong() + 1);
         assertThat(reader.expect(200, "GET", "entities/stop%2F1", "")
                         .path("name")
                         .asText())

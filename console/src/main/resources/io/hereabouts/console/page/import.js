@@ -41,7 +41,8 @@ const dropHint = h('div', { id: 'drop', hidden: true }, h('p.card', 'Drop a CSV,
 
 /**
  * The import in progress, or null: `file`, the `path` of its upload, the options that the user has `given`, the last
- * `preview` and whether it `isStale`, the running `task` or its `error`, `isImporting`, and at the end the `outcome`.
+ * `preview` with its `shapes` and whether it `isStale`, the running `task` or its `error`, `isImporting`, and at the
+ * end the `outcome`.
  */
 let current = null;
 
@@ -81,7 +82,7 @@ async function preview(job, signal) {
     job.preview = await read(job, 'preview', job.given, signal);
     job.isStale = false;
     const { features, bbox } = job.preview;
-    showOnMap(features.filter(({ geometry }) => geometry).map(({ geometry }) => toFeature(geometry)));
+    job.shapes = features.filter(({ geometry }) => geometry).map(({ geometry }) => toFeature(geometry));
     if (bbox && String(bbox) !== String(before)) fitDegrees(bbox);
 }
 
@@ -112,6 +113,8 @@ function open(files) {
 function correct(changes) {
     const job = current;
     Object.assign(job.given, changes);
+    // If the console refuses the options, the form still has to show what the user chose.
+    Object.assign(job.preview.options, changes);
     job.isStale = true;
     run(job, async (signal) => {
         showProgress({ step: 'reading' });
@@ -147,7 +150,7 @@ function close() {
 
 /** @param choices pairs of value and text */
 function select(label, value, choices, onchange) {
-    const all = choices.some(([each]) => each === value) ? choices : [[value, value || 'Choose…'], ...choices];
+    const all = choices.some(([each]) => each === value) ? choices : [[value, value || 'None'], ...choices];
     return h(
         'label',
         label,
@@ -327,7 +330,7 @@ function renderFindings({ preview, outcome = preview.outcome }) {
                 example.name ? `, “${example.name}”. ` : '. ',
                 repaired > 0 && `${count(repaired, 'geometry is', 'geometries are')} repaired. `,
                 skipped > 0 &&
-                    `${count(skipped, 'feature has', 'features have')} no category and ${skipped > 1 ? 'are' : 'is'} left out. `,
+                    `${count(skipped, 'feature')} without a category ${skipped > 1 ? 'are' : 'is'} left out. `,
                 !current.outcome &&
                     preview.features.length < added + replaced &&
                     `The map shows a sample of ${number(preview.features.length)}.`,
@@ -341,6 +344,16 @@ function renderFindings({ preview, outcome = preview.outcome }) {
     );
 }
 
+/** On a phone, the figures may be out of sight when the user presses Import. */
+const consequences = ({ replaced, rejected }) =>
+    [
+        replaced > 0 && `${count(replaced, 'entity', 'entities')} will be replaced.`,
+        rejected > 0 && `${count(rejected, 'row is', 'rows are')} rejected.`,
+        'Nothing changes until you press Import.',
+    ]
+        .filter(Boolean)
+        .join(' ');
+
 function renderDecision() {
     const { preview, outcome, task, error, isImporting, isStale } = current;
     const size = preview ? preview.outcome.added + preview.outcome.replaced : 0;
@@ -348,7 +361,7 @@ function renderDecision() {
     failure.textContent = error ?? (task ? '' : (preview?.problem ?? ''));
     bar.hidden = !task;
     if (outcome) status.textContent = `Imported ${entities(outcome.added + outcome.replaced)}.`;
-    else if (!task) status.textContent = failure.textContent ? '' : 'Nothing changes until you press Import.';
+    else if (!task) status.textContent = failure.textContent ? '' : consequences(preview?.outcome ?? {});
     form.inert = Boolean(isImporting);
     confirm.hidden = Boolean(outcome);
     confirm.disabled = Boolean(task || preview?.problem || size === 0 || isStale);
@@ -361,7 +374,7 @@ function renderDecision() {
 
 function render() {
     panel.hidden = !current || state.view !== 'world';
-    if (!current || current.outcome) showOnMap([]);
+    showOnMap(panel.hidden || current.outcome ? [] : (current.shapes ?? []));
     if (!current) return;
     const { file, preview, outcome } = current;
     fill(heading, h('h2', file.name), preview && h('span.badge', FORMATS[preview.format]));
@@ -392,7 +405,7 @@ function render() {
 
 $('workspace').prepend(panel);
 document.body.append(dropHint);
-watch(['view'], () => (panel.hidden = !current || state.view !== 'world'));
+watch(['view'], render);
 addEventListener('pagehide', close);
 
 $('import-choose').hidden = !session.permissions.writeWorld;
