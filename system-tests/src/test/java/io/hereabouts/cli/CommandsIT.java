@@ -464,18 +464,19 @@ class CommandsIT {
     @Order(60)
     void shouldExplainWithTheVerdictFirst() {
         assertThat(kafka("explain", "--client", "c", "--entity", "d1").out())
-                .startsWith("No: the client has no session");
+                .startsWith("No: Kafka has no subscription of the client");
         try (MqttTestClient lamp = MqttTestClient.connected(stack.mqttPort(), "lamp")) {
             lamp.subscribe("a/lamp", MqttQos.AT_LEAST_ONCE);
-            lamp.subscribe("b", MqttQos.AT_LEAST_ONCE, "neighborhood", "{\"stages\":[{\"categories\":[\"x\"]}]}");
+            lamp.subscribe("a/b", MqttQos.AT_LEAST_ONCE, "neighborhood", "{\"stages\":[{\"categories\":[\"x\"]}]}");
 
-            assertThat(kafka("explain", "--client", "lamp", "--topic", "b", "--entity", "d9")
+            assertThat(kafka("explain", "--client", "lamp", "--topic", "a/b", "--entity", "d9")
                             .out()
                             .lines())
                     .containsExactly("No: the world model has no entity d9, so it is in no neighborhood");
             assertThat(kafka("explain", "--client", "lamp", "--topic", "a/lamp", "--details")
                             .out())
-                    .startsWith("Yes: the client would get the message")
+                    // The edge of this stack has no HTTP endpoint.
+                    .startsWith("Cannot tell: the client's edge has not checked the message")
                     .contains("topic filter a/lamp matches a/lamp", "the routers' lag");
         }
     }

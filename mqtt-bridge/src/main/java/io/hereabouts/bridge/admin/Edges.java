@@ -124,15 +124,19 @@ public final class Edges {
         Answer best = answers.stream()
                 .filter(answer -> answer.isOk() || answer.isRefusal())
                 .min(Comparator.comparingInt(Answer::status))
-                .orElseThrow(() -> new HttpStatusException(
-                        answers.stream().allMatch(answer -> answer.status() == 404) ? 404 : 502,
-                        "found no session of client '" + client + "'"
-                                + answers.stream()
-                                        .filter(answer -> answer.status() != 404)
-                                        .map(answer -> "; edge " + answer.edge().name() + ": " + answer.body())
-                                        .collect(Collectors.joining())));
+                .orElseThrow(() -> notFound(client, answers));
         best.requireOk();
         return best;
+    }
+
+    private static HttpStatusException notFound(String client, List<Answer> answers) {
+        String unreachable = answers.stream()
+                .filter(answer -> answer.status() != 404)
+                .map(answer -> "; edge " + answer.edge().name() + ": " + answer.body())
+                .collect(Collectors.joining());
+        return unreachable.isEmpty()
+                ? new HttpStatusException(404, "found no session of client '" + client + "'")
+                : new HttpStatusException(502, "cannot ask every edge for client '" + client + "'" + unreachable);
     }
 
     /** Asks for the totals first, so that no edge sends more than its part of the page. */
