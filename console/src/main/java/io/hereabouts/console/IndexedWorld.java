@@ -85,6 +85,6 @@ final class IndexedWorld {
     static long bytes(PhysicalEntity entity) {
         return ENTITY_BYTES
                 + (long) VERTEX_BYTES * entity.geometry().getNumPoints()
-                + (long) PROPERTY_BYTES * entity.properties().values().size();
+                + entity.properties().values().values().stream().mapToLong(text -> PROPERTY_BYTES + text.length()).sum();
     }
 }

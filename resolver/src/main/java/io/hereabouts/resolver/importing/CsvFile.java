@@ -1,5 +1,7 @@
 package io.hereabouts.resolver.importing;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.io.BufferedReader;
@@ -97,9 +99,10 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
             if (isRefused(first)) {
                 throw new IllegalArgumentException(spansLines(first));
             }
+            Set<String> seen = new HashSet<>();
             for (String name : names) {
                 // spreadsheets write columns without a name, whose values are left out
-                if (!name.isBlank() && names.indexOf(name) != names.lastIndexOf(name)) {
+                if (!name.isBlank() && !seen.add(name)) {
                     throw new IllegalArgumentException("two columns are named '" + name + "'");
                 }
             }

@@ -42,7 +42,7 @@ public record CsvSample(Charset encoding, char separator, TableSample table) {
      * @param in the uncompressed file, which the caller closes
      * @param encoding null to guess it
      * @param separator null to guess it
-     * @throws IOException if the file cannot be read, or has more than 2,000 columns
+     * @throws IOException if the file cannot be read, or its header has more than 2,000 columns or 2 MiB
      */
     public static CsvSample read(InputStream in, @Nullable Charset encoding, @Nullable Character separator)
             throws IOException {
@@ -50,7 +50,10 @@ public record CsvSample(Charset encoding, char separator, TableSample table) {
         Charset charset = encoding == null ? guessEncoding(head, in) : encoding;
         String text = new String(head, charset).replaceFirst("^\uFEFF", "");
         // the limit has probably cut the last line
-        String lines = head.length < TableSample.MAX_BYTES ? text : text.substring(0, text.lastIndexOf('\n') + 1);
+        String lines = head.length < TableSample.MAX_BYTES ? text : text.substring(0, Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1);
+        if (lines.isEmpty() && !text.isEmpty()) {
+            throw new IOException("the header is longer than " + (TableSample.MAX_BYTES >> 20) + " MiB");
+        }
         CsvSample best = Collections.max(
                 (separator == null ? Stream.of(',', ';', '\t', '|') : Stream.of(separator))
                         .map(each -> new CsvSample(charset, each, parse(lines, each)))

@@ -24,7 +24,7 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
     public static final int MAX_BYTES = 2 << 20;
 
     private static final Pattern WKT =
-            Pattern.compile("(?i)(SRID=\\d+;)?\\s*(MULTI)?(POINT|LINESTRING|POLYGON)\\s*[ZM]*\\s*\\(");
+            Pattern.compile("(?i)(SRID=\\d+;)?\\s*+(MULTI)?(POINT|LINESTRING|POLYGON)[\\sZM]*+\\(");
     private static final Pattern DECIMAL_COMMA = Pattern.compile("[+-]?\\d+,\\d+");
     private static final Pattern DIGITS = Pattern.compile("\\d+");
 

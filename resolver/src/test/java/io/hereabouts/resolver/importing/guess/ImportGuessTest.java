@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Timeout;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.importing.Feature;
 import io.hereabouts.resolver.importing.FeatureReader;
@@ -53,6 +55,20 @@ class ImportGuessTest {
         assertThat(first(guess).id().value()).isEqualTo("66");
         assertThat(first(guess).categories()).hasToString("[site]");
         assertThat(first(guess).properties().displayName()).contains("66");
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldLookForWktInLinearTime() throws IOException {
+        String text = "lon,lat,note\n1,2,POINT" + " ".repeat(1_000_000) + "x\n";
+
+        assertThat(options(guess("a.csv", text))).contains("lon=lon lat=lat");
+    }
+
+    @Test
+    void shouldRefuseAHeaderThatIsLongerThanTheSample() {
+        assertThatThrownBy(() -> guess("a.csv", "lon,lat" + ",column".repeat(400_000) + "\n1,2\n"))
+                .hasMessage("the header is longer than 2 MiB");
     }
 
     @Test
