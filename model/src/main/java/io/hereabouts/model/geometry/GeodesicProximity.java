@@ -31,7 +31,7 @@ public final class GeodesicProximity {
 
     private static final int FEW = 16;
     private static final int STEPS_PER_EDGE = 30;
-    private static final double MAX_METRES_PER_DEGREE = 111_700;
+    static final double MAX_METRES_PER_DEGREE = 111_700;
     private static final double NEAR_POLE = 85;
     private static final double MAX_RISE = 0.05;
     /** In metres. The equator never rises, but along enough of it the distance of a point rises before it falls. */

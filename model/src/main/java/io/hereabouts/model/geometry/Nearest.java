@@ -26,8 +26,6 @@ public record Nearest(int index, double metres) {
     /** No two points on the WGS 84 ellipsoid are farther apart, in metres. */
     private static final double ANTIPODES = 20_004_000;
 
-    private static final double MAX_METRES_PER_DEGREE = 111_700;
-
     /**
      * Finds the geometry that is nearest to the candidate. Geometries whose bounding boxes are farther away than the
      * nearest one so far are not looked at.
@@ -76,7 +74,7 @@ public record Nearest(int index, double metres) {
         Coordinate from = a.centre();
         Coordinate to = b.centre();
         return Geodesic.WGS84.Inverse(from.y, from.x, to.y, to.x, GeodesicMask.DISTANCE).s12
-                - MAX_METRES_PER_DEGREE * (a.getDiameter() + b.getDiameter()) / 2;
+                - GeodesicProximity.MAX_METRES_PER_DEGREE * (a.getDiameter() + b.getDiameter()) / 2;
     }
 
     private static double measure(Geometry candidate, PreparedReference reference, WorkBudget budget) {

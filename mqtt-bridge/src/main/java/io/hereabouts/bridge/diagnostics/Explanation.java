@@ -60,7 +60,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Explains why a client does or does not get a publication. It follows the route backwards through Kafka: from the
  * client's subscriptions to the interests of its edge, the filters in the entity's partition, and the router that
- * applies them. It writes nothing. The checks that need the state of an edge are in {@link EdgeChecks}. Not thread-safe.
+ * applies them. It writes nothing. The checks that need the state of an edge are in {@link EdgeChecks}.
+ * Not thread-safe.
  */
 public final class Explanation {
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 
 /**
- * Compares a geometry with the references of a stage, and words the outcome. {@link PreparedStage} decides, as in a
+ * Compares a geometry with the references of a stage, and describes the result. {@link PreparedStage} decides, as in a
  * resolution. The reason then names one reference: a reference that has decided the outcome alone if there is one, and
  * otherwise the nearest. For one thread.
  */
@@ -28,7 +28,7 @@ final class Comparison {
      * A reference of the stage.
      *
      * @param id null for a geometry that is written in the descriptor
-     * @param name the entity's property {@code name}
+     * @param name the entity's display name
      * @param foundBy the index of the earlier stage that has selected the entity; null if the stage names it
      */
     record Target(

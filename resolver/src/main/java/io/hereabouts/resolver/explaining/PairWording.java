@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.locationtech.jts.geom.Geometry;
 
-/** Words how a candidate lies to one reference, and what a condition demands of the two. For one thread. */
+/** Describes the spatial relation of a candidate to one reference, and what a condition demands. For one thread. */
 final class PairWording {
 
     private final Geometry candidate;
@@ -59,7 +59,7 @@ final class PairWording {
         return holds(condition) ? "" : "; it must " + unmet(condition, true, false);
     }
 
-    /** Words what must change for a condition to get the wanted value, which it does not have. */
+    /** Describes what must change for a condition to get the wanted value, which it does not have. */
     private String unmet(Condition condition, boolean wanted, boolean isNested) {
         if (condition instanceof Condition.Not not) {
             return unmet(not.negated(), !wanted, isNested);

@@ -129,7 +129,7 @@ public final class FilterBuilder {
         return area.isEmpty() ? null : limited(AreaCodec.write(area.get()), "geofence: the geometry of " + id);
     }
 
-    /** A neighborhood is not refused for want of a warning. */
+    /** Returns no warnings if the world model fails, because that is no reason to refuse the neighborhood. */
     private List<CategoryWarning> warnings(NeighborhoodDescriptor descriptor, Resolution resolution) {
         try {
             return CategoryWarning.in(descriptor, resolution, world);

@@ -4,9 +4,9 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import java.util.List;
 
 /**
- * A city for tests and benchmarks: a crooked grid of zones, roads of several classes that run through them, car parks, and detectors
- * beside the roads. Seed and size decide every coordinate and every id, on every machine. It lies in the North
- * Atlantic, north-east of 30° W 52.45° N, so that no neighborhood mixes it with real data. Immutable.
+ * A city for tests and benchmarks: a crooked grid of zones, roads of several classes that run through them, car parks,
+ * and detectors beside the roads. Seed and size decide every coordinate and every id, on every machine. It lies in the
+ * North Atlantic, north-east of 30° W 52.45° N, so that no neighborhood mixes it with real data. Immutable.
  *
  * <p>Ids and categories: {@code zone/<n>} ({@code zone/district}, some also {@code zone/low-emission}),
  * {@code road/<class>/<n>} ({@code road/major/motorway}, {@code road/major/primary}, {@code road/minor/secondary},
