@@ -1,10 +1,10 @@
 package io.hereabouts.console;
 
+import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.state.Overview;
 import io.hereabouts.console.state.RecentEvents;
-import io.hereabouts.console.state.Viewport;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -58,7 +58,7 @@ final class OverviewApi {
         Overview overview = new Overview(
                 search(request),
                 silent.equals("true"),
-                bbox.isEmpty() ? null : Request.parsed("bbox", () -> Viewport.parse(bbox)),
+                bbox.isEmpty() ? null : Request.parsed("bbox", () -> BoundingBox.parse(bbox)),
                 request.query("limit", DEFAULT_LIMIT, MAX_LIMIT),
                 request.caller().may(Permission.READ_WORLD));
         return scans.call(request.caller().owner(), () -> state.overview(overview));

@@ -1,5 +1,6 @@
 package io.hereabouts.console.ogc;
 
+import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.ogc.FeatureCollection.Item;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Decimals;
@@ -111,28 +112,8 @@ final class ItemsQuery {
                         + " start/end with .. for an open end; a plus sign has to be percent-encoded"));
     }
 
-    /** Geometries have no height, so the heights of a box with six numbers exclude nothing. */
     private static List<PreparedGeometry> boxes(String text) {
-        List<String> parts = Stream.of(text.split(",", -1)).map(String::strip).toList();
-        if ((parts.size() != 4 && parts.size() != 6) || !parts.stream().allMatch(Decimals::isDecimal)) {
-            throw new IllegalArgumentException(
-                    "expected west,south,east,north in degrees, or west,south,bottom,east,north,top");
-        }
-        double[] numbers = parts.stream().mapToDouble(Decimals::parse).toArray();
-        double west = numbers[0];
-        double south = numbers[1];
-        double east = numbers[numbers.length / 2];
-        double north = numbers[numbers.length / 2 + 1];
-        if (!Location.isValid(west, south) || !Location.isValid(east, north)) {
-            throw new IllegalArgumentException("expected longitudes from -180 to 180, and latitudes from -90 to 90");
-        }
-        if (south > north || (numbers.length == 6 && numbers[2] > numbers[5])) {
-            throw new IllegalArgumentException("expected the lower corner before the upper corner");
-        }
-        Stream<Envelope> boxes = west <= east
-                ? Stream.of(new Envelope(west, east, south, north))
-                : Stream.of(new Envelope(west, 180, south, north), new Envelope(-180, east, south, north));
-        return boxes.map(new GeometryFactory()::toGeometry)
+        return BoundingBox.parse(text).envelopes().stream().map(new GeometryFactory()::toGeometry)
                 .map(PreparedGeometryFactory::prepare)
                 .toList();
     }

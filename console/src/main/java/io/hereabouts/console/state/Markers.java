@@ -1,5 +1,6 @@
 package io.hereabouts.console.state;
 
+import io.hereabouts.console.map.BoundingBox;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +40,7 @@ final class Markers {
     private Markers() {}
 
     /** @param entities those whose centres are in the viewport, in a stable order */
-    static List<Marker> of(List<StateRow> entities, Viewport viewport) {
+    static List<Marker> of(List<StateRow> entities, BoundingBox viewport) {
         if (entities.size() <= MAX) {
             return entities.stream().map(entity -> new Marker(entity, 1)).toList();
         }
@@ -56,7 +57,7 @@ final class Markers {
     }
 
     /** The size is a power of two, so that the cells stay the same while the user pans the map. */
-    private static double cellDegrees(Viewport viewport) {
+    private static double cellDegrees(BoundingBox viewport) {
         double height = mercator(viewport.north()) - mercator(viewport.south());
         double size = MIN_CELL_DEGREES;
         while ((viewport.width() / size + 3) * (height / size + 2) > MAX) {

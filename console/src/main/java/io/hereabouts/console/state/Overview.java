@@ -1,5 +1,6 @@
 package io.hereabouts.console.state;
 
+import io.hereabouts.console.map.BoundingBox;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasNames whether the user may see and search the names that entities have in the world model
  */
 public record Overview(
-        Predicate<String> search, boolean onlySilent, @Nullable Viewport viewport, int limit, boolean hasNames) {
+        Predicate<String> search, boolean onlySilent, @Nullable BoundingBox viewport, int limit, boolean hasNames) {
 
     /** Once the list or the markers have so many bytes of payloads, their further entities have none. */
     private static final int MAX_PAYLOAD_BYTES = 1 << 20;

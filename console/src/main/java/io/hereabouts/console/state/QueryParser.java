@@ -1,5 +1,6 @@
 package io.hereabouts.console.state;
 
+import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.state.Page.Cursor;
@@ -149,19 +150,18 @@ public final class QueryParser {
         return new Location(degrees[0], degrees[1]);
     }
 
-    /** The box crosses the antimeridian if west is greater than east (RFC 7946, 5.2). */
     private static Area boundingBox(String text) {
-        double[] degrees = numbers(text, "west,south,east,north");
-        if (degrees[1] >= degrees[3] || degrees[0] == degrees[2]) {
+        BoundingBox box = BoundingBox.parse(text);
+        if (box.south() == box.north() || box.west() == box.east()) {
             throw new IllegalArgumentException("is empty, expected west,south,east,north with south below north");
         }
-        return (Area) GeofenceCodec.read(IntStream.of(0, 2, 3, 1)
-                .mapToObj(i -> Decimals.format(degrees[i]))
+        return (Area) GeofenceCodec.read(Stream.of(box.west(), box.east(), box.north(), box.south())
+                .map(Decimals::format)
                 .collect(Collectors.joining(", ", "ENVELOPE (", ")")));
     }
 
     /** @param form the names of the numbers, separated by commas */
-    static double[] numbers(String text, String form) {
+    private static double[] numbers(String text, String form) {
         List<String> parts = Stream.of(text.split(",", -1)).map(String::strip).toList();
         if (parts.size() != form.split(",", -1).length || !parts.stream().allMatch(Decimals::isDecimal)) {
             throw new IllegalArgumentException("is '" + text + "', expected " + form + " in degrees");

@@ -2,6 +2,7 @@ package io.hereabouts.console.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.console.map.BoundingBox;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class OverviewTest {
 
-    private static final Viewport EARTH = new Viewport(-180, -90, 180, 90);
+    private static final BoundingBox EARTH = new BoundingBox(-180, -90, 180, 90);
 
     private final StateTable table = new StateTable(1 << 20);
 
@@ -50,7 +51,7 @@ class OverviewTest {
         write("van/silent", fix(179.7, 0.5), List.of("vans"));
 
         JsonNode markers =
-                overview("", false, new Viewport(179.5, 0, -179, 1), 0, true).path("markers");
+                overview("", false, new BoundingBox(179.5, 0, -179, 1), 0, true).path("markers");
 
         assertThat(markers).hasSizeBetween(Markers.MAX / 8, Markers.MAX);
         assertThat(markers.valueStream()
@@ -82,7 +83,7 @@ class OverviewTest {
                 .isTrue();
     }
 
-    private JsonNode overview(String text, boolean onlySilent, Viewport viewport, int limit, boolean hasNames) {
+    private JsonNode overview(String text, boolean onlySilent, BoundingBox viewport, int limit, boolean hasNames) {
         return new Overview(each -> each.contains(text), onlySilent, viewport, limit, hasNames).answer(table);
     }
 
