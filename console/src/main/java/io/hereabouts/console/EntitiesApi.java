@@ -1,5 +1,7 @@
 package io.hereabouts.console;
 
+import java.time.Duration;
+import io.hereabouts.runtime.ops.Shares;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.map.Clusters;
@@ -45,6 +47,9 @@ final class EntitiesApi {
     private final IndexedWorld indexed;
     private final WorldChanges changes;
 
+    /** A search can read every entity. This leaves processors to an edge in the same process. */
+    private final Shares scans = new Shares("searches of the world model", 4, Duration.ofSeconds(30));
+
     EntitiesApi(WorldModel world, IndexedWorld indexed, WorldChanges changes) {
         this.world = world;
         this.indexed = indexed;
@@ -53,13 +58,22 @@ final class EntitiesApi {
 
     void addTo(Routes routes) {
         routes.add(HandlerType.GET, "/api/world", Permission.READ_WORLD, request -> summary());
-        routes.add(HandlerType.GET, "/api/entities", Permission.READ_WORLD, this::search);
-        routes.add(HandlerType.GET, "/api/world/at", Permission.READ_WORLD, this::at);
-        routes.add(HandlerType.GET, "/api/world/clusters", Permission.READ_WORLD, this::clusters);
+        routes.add(HandlerType.GET, "/api/entities", Permission.READ_WORLD, scanning(this::search));
+        routes.add(HandlerType.GET, "/api/world/at", Permission.READ_WORLD, scanning(this::at));
+        routes.add(HandlerType.GET, "/api/world/clusters", Permission.READ_WORLD, scanning(this::clusters));
         routes.add(HandlerType.GET, ENTITY, Permission.READ_WORLD, request -> tagged(request, existing(request)));
         routes.add(HandlerType.PUT, ENTITY, Permission.WRITE_WORLD, this::put);
         routes.add(HandlerType.PATCH, ENTITY, Permission.WRITE_WORLD, this::patch);
         routes.add(HandlerType.DELETE, ENTITY, Permission.WRITE_WORLD, this::delete);
+    }
+
+    private Routes.Endpoint scanning(Routes.Endpoint endpoint) {
+        return request -> {
+            Shares.Permit permit = scans.acquire(request.caller().owner());
+            try (permit) {
+                return endpoint.answer(request);
+            }
+        };
     }
 
     private Summary summary() throws WorldUnavailableException {

@@ -56,7 +56,7 @@ final class OverviewApi {
             throw new HttpStatusException(400, "silent: is '" + silent + "', expected true or false");
         }
         Overview overview = new Overview(
-                search(request),
+                request.query("q").isBlank() ? null : search(request),
                 silent.equals("true"),
                 bbox.isEmpty() ? null : Request.parsed("bbox", () -> BoundingBox.parse(bbox)),
                 request.query("limit", DEFAULT_LIMIT, MAX_LIMIT),

@@ -19,14 +19,15 @@ import org.jspecify.annotations.Nullable;
  * A request for what the console's first view shows: counts, the beginning of the list of entities, and the markers on
  * the map. The answer takes one scan of the table, and its size is bounded however many entities there are.
  *
- * @param search tests the id of an entity, followed by a space and the entity's name if it has one
+ * @param search tests the id of an entity, followed by a space and the entity's name if it has one; null
+ *     to list all entities, which saves finding the name of each
  * @param onlySilent whether entities that are not silent are left out
  * @param viewport the part of the map to mark; null to get the box of the densest place instead of markers
  * @param limit the most entities in the list
  * @param hasNames whether the user may see and search the names that entities have in the world model
  */
 public record Overview(
-        Predicate<String> search, boolean onlySilent, @Nullable BoundingBox viewport, int limit, boolean hasNames) {
+        @Nullable Predicate<String> search, boolean onlySilent, @Nullable BoundingBox viewport, int limit, boolean hasNames) {
 
     /** Once the list or the markers have so many bytes of payloads, their further entities have none. */
     private static final int MAX_PAYLOAD_BYTES = 1 << 20;
@@ -81,6 +82,9 @@ public record Overview(
     private boolean matches(StateRow row) {
         if (onlySilent && row.silent().isEmpty()) {
             return false;
+        }
+        if (search == null) {
+            return true;
         }
         String name = name(row);
         return search.test(name == null ? row.id() : row.id() + " " + name);
