@@ -3,9 +3,27 @@ package io.hereabouts.console;
 import io.hereabouts.bridge.security.AccessControl;
 import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.HttpAuthenticator;
-import io.hereabouts.console.ogc.StateCollection;
+import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.console.http.ApiDefinition;
+import io.hereabouts.console.http.Logins;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
+import io.hereabouts.console.http.SameOrigin;
+import io.hereabouts.console.live.LiveApi;
+import io.hereabouts.console.live.ResolveApi;
+import io.hereabouts.console.ogc.OgcApi;
+import io.hereabouts.console.operations.OperationsApi;
+import io.hereabouts.console.operations.RoutersApi;
 import io.hereabouts.console.state.LatestState;
+import io.hereabouts.console.state.OverviewApi;
 import io.hereabouts.console.state.RecentEvents;
+import io.hereabouts.console.state.StateApi;
+import io.hereabouts.console.tiles.BackgroundApi;
+import io.hereabouts.console.tiles.TilesApi;
+import io.hereabouts.console.upload.UploadsApi;
+import io.hereabouts.console.world.EntitiesApi;
+import io.hereabouts.console.world.IndexedWorld;
+import io.hereabouts.console.world.WorldChanges;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.runtime.ops.BoundedConnector;
 import io.hereabouts.runtime.ops.BufferingHandler;
@@ -52,7 +70,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                 javalin.routes.before(new SameOrigin(config));
                 logins.addTo(javalin.routes);
                 Routes routes = new Routes(javalin.routes, logins);
-                routes.enforce("/api", new ApiDefinition("openapi.json"));
+                routes.enforce("/api", new ApiDefinition(Console.class));
                 IndexedWorld indexed =
                         new IndexedWorld(world, Runtime.getRuntime().maxMemory() / 3);
                 EntitiesApi entities = new EntitiesApi(world, indexed, changes);
@@ -68,7 +86,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                         .addTo(routes);
                 new LiveApi(config, live, logins, indexed).addTo(routes);
                 new StateApi(state, world, config.descriptors()).addTo(routes);
-                new OgcApi(config.url(), indexed, new StateCollection(state)).addTo(routes);
+                new OgcApi(config.url(), indexed, state).addTo(routes);
                 new OverviewApi(state, events, world).addTo(routes);
 
                 started.add(new OperationsApi(config, world)).addTo(routes);

@@ -1,5 +1,7 @@
 package io.hereabouts.console;
 
+import io.hereabouts.console.http.Gzip;
+import io.hereabouts.console.http.Routes;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
@@ -16,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the page, its libraries and the OpenAPI document from the class path, to everybody. Thread-safe. */
 final class StaticFiles {
-
-    /** The route that takes what no other route takes. */
-    static final String ANY_PATH = "/*";
 
     private static final String OPENLAYERS = "/META-INF/resources/webjars/ol/10.7.0/";
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
@@ -37,7 +36,7 @@ final class StaticFiles {
         routes.get("/ol/ol.css", http -> send(http, OPENLAYERS, "ol.css"));
         routes.get("/uplot/uplot.js", http -> send(http, UPLOT, "uPlot.esm.js"));
         routes.get("/uplot/uplot.css", http -> send(http, UPLOT, "uPlot.min.css"));
-        routes.get(ANY_PATH, http -> send(http, "page/", http.path().substring(1)));
+        routes.get(Routes.ANY_PATH, http -> send(http, "page/", http.path().substring(1)));
     }
 
     private static void send(Context http, String directory, String file) {

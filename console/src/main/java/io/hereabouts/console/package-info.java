@@ -1,4 +1,4 @@
-/** The web console and the HTTP API. */
+/** The web console and the HTTP API. {@link io.hereabouts.console.Console} wires the features in the subpackages. */
 @NullMarked
 package io.hereabouts.console;
 

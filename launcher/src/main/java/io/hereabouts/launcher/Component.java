@@ -6,7 +6,7 @@ import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.connect.Connector;
 import io.hereabouts.connect.ConnectorConfig;
 import io.hereabouts.console.Console;
-import io.hereabouts.console.ConsoleConfig;
+import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.field.FieldConfig;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.resolver.Resolver;

@@ -1,7 +1,7 @@
 package io.hereabouts.launcher;
 
 import io.hereabouts.console.Console;
-import io.hereabouts.console.ConsoleConfig;
+import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.resolver.world.ChangeSet;

@@ -11,7 +11,7 @@ import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.cli.admin.StateCommand;
 import io.hereabouts.console.Console;
-import io.hereabouts.console.ConsoleConfig;
+import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;

@@ -10,7 +10,7 @@ import io.hereabouts.cli.common.CredentialOptions;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
-import io.hereabouts.console.ConsoleConfig;
+import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;

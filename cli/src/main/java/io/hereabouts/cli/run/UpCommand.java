@@ -3,7 +3,7 @@ package io.hereabouts.cli.run;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
-import io.hereabouts.console.ConsoleConfig;
+import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.launcher.ShutdownHook;
 import io.hereabouts.launcher.StartException;

@@ -23,7 +23,7 @@ import org.locationtech.jts.geom.Envelope;
  * The entities of one top-level category in one version of the world, with the properties that {@code world export}
  * writes. Takes two references for each entity. Thread-safe.
  */
-public final class CategoryCollection extends FeatureCollection {
+final class CategoryCollection extends FeatureCollection {
 
     /** The id of the latest state, and the names that cannot be a segment of a URL (RFC 3986, 5.2.4). */
     private static final Set<String> RESERVED = Set.of(StateCollection.ID, ".", "..");
@@ -46,7 +46,7 @@ public final class CategoryCollection extends FeatureCollection {
      *
      * @param entities in the order of their ids
      */
-    public static SortedMap<String, FeatureCollection> allOf(Iterable<PhysicalEntity> entities) {
+    static SortedMap<String, FeatureCollection> allOf(Iterable<PhysicalEntity> entities) {
         SortedMap<String, CategoryCollection> byId = new TreeMap<>();
         for (PhysicalEntity entity : entities) {
             entity.categories().stream()

@@ -24,7 +24,7 @@ import org.locationtech.jts.geom.Envelope;
  * Writes the resources of OGC API - Features, with absolute links. Geometries stay JTS objects in the JSON trees, so
  * the mapper that writes a tree needs a serializer for them. Immutable.
  */
-public final class Documents {
+final class Documents {
 
     private static final String JSON = "application/json";
     private static final String GEOJSON = "application/geo+json";
@@ -41,17 +41,17 @@ public final class Documents {
     private static final int PROPERTY_BYTES = 8;
 
     /** A resource, and the media type with which it is to be sent. */
-    public record Document(String mediaType, JsonNode content) {}
+    record Document(String mediaType, JsonNode content) {}
 
     private final String root;
 
     /** @param root the URL of the landing page as the client reaches it, without a slash at the end */
-    public Documents(String root) {
+    Documents(String root) {
         this.root = root;
     }
 
     /** Returns the landing page, which links to the other resources. */
-    public Document landingPage() {
+    Document landingPage() {
         ObjectNode page = object().put("title", "Hereabouts")
                 .put("description", "The entities of the world model by category, and their latest state");
         link(page, "self", JSON, root);
@@ -62,7 +62,7 @@ public final class Documents {
     }
 
     /** Returns the conformance classes that this service implements. */
-    public Document conformance() {
+    Document conformance() {
         ObjectNode declaration = object();
         ArrayNode classes = declaration.putArray("conformsTo");
         Stream.of("core", "geojson", "oas30").forEach(name -> classes.add(CONFORMANCE + name));
@@ -70,14 +70,14 @@ public final class Documents {
     }
 
     /** Returns a copy of the OpenAPI document that names this server. */
-    public Document definition(JsonNode openApi) {
+    Document definition(JsonNode openApi) {
         ObjectNode definition = openApi.deepCopy();
         definition.putArray("servers").addObject().put("url", root);
         return new Document(OPENAPI, definition);
     }
 
     /** Returns the descriptions of these collections. */
-    public Document collections(List<FeatureCollection> collections) throws InterruptedException {
+    Document collections(List<FeatureCollection> collections) throws InterruptedException {
         ObjectNode list = object();
         link(list, "self", JSON, root + "/collections");
         ArrayNode descriptions = list.putArray("collections");
@@ -88,7 +88,7 @@ public final class Documents {
     }
 
     /** Returns the description of a collection. It has no extent while the features cannot be read. */
-    public Document collection(FeatureCollection collection) throws InterruptedException {
+    Document collection(FeatureCollection collection) throws InterruptedException {
         ObjectNode description = object().put("id", collection.id())
                 .put("title", collection.id())
                 .put("description", collection.description())
@@ -123,7 +123,7 @@ public final class Documents {
     }
 
     /** Returns the JSON Schema of the features of a collection. */
-    public Document schema(FeatureCollection collection) throws WorldUnavailableException, InterruptedException {
+    Document schema(FeatureCollection collection) throws WorldUnavailableException, InterruptedException {
         return new Document(SCHEMA, collection.fields().schema());
     }
 
@@ -136,7 +136,7 @@ public final class Documents {
      * @param parameters {@code limit}, {@code bbox}, {@code datetime} and {@code after}, all optional and decoded
      * @throws HttpStatusException 400, naming the parameter that is wrong
      */
-    public Document items(FeatureCollection collection, Map<String, String> parameters, Instant now)
+    Document items(FeatureCollection collection, Map<String, String> parameters, Instant now)
             throws WorldUnavailableException, InterruptedException {
         ItemsQuery query = new ItemsQuery(parameters);
         boolean isFirstPage = query.after().isEmpty();
@@ -180,8 +180,7 @@ public final class Documents {
      *
      * @throws HttpStatusException 404 if the collection has no feature with this id
      */
-    public Document item(FeatureCollection collection, String id)
-            throws WorldUnavailableException, InterruptedException {
+    Document item(FeatureCollection collection, String id) throws WorldUnavailableException, InterruptedException {
         Item item = collection
                 .from(id)
                 .findFirst()

@@ -10,7 +10,7 @@ import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 
 /** A set of features, which a GIS tool shows as one layer. Thread-safe. */
-public abstract sealed class FeatureCollection permits CategoryCollection, StateCollection {
+abstract sealed class FeatureCollection permits CategoryCollection, StateCollection {
 
     /**
      * One feature.

@@ -2,8 +2,6 @@ package io.hereabouts.console.ogc;
 
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.ogc.FeatureCollection.Item;
-import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import java.math.BigInteger;
@@ -11,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.geom.prep.PreparedGeometry;
 import org.locationtech.jts.geom.prep.PreparedGeometryFactory;
@@ -113,7 +109,8 @@ final class ItemsQuery {
     }
 
     private static List<PreparedGeometry> boxes(String text) {
-        return BoundingBox.parse(text).envelopes().stream().map(new GeometryFactory()::toGeometry)
+        return BoundingBox.parse(text).envelopes().stream()
+                .map(new GeometryFactory()::toGeometry)
                 .map(PreparedGeometryFactory::prepare)
                 .toList();
     }

@@ -11,10 +11,10 @@ import org.locationtech.jts.geom.Envelope;
  * The latest state of all entities. Its features are made from those of {@code /api/state}, so they disclose nothing
  * more. The time of a feature is when the entity was last heard. Thread-safe.
  */
-public final class StateCollection extends FeatureCollection {
+final class StateCollection extends FeatureCollection {
 
     /** The id of this collection. */
-    public static final String ID = "state";
+    static final String ID = "state";
 
     /** Finding the fields decodes every payload. That is done for at most a fifth of the time. */
     private static final int PAUSE_PER_SCAN = 4;
@@ -24,7 +24,7 @@ public final class StateCollection extends FeatureCollection {
     private volatile @Nullable Fields fields;
     private long nextScan;
 
-    public StateCollection(LatestState state) {
+    StateCollection(LatestState state) {
         this.state = state;
     }
 

@@ -151,7 +151,7 @@ public final class LatestState implements AutoCloseable {
     }
 
     /** Returns the counts, the list and the markers of an overview. */
-    public ObjectNode overview(Overview overview) throws InterruptedException {
+    ObjectNode overview(Overview overview) throws InterruptedException {
         List<String> warnings = new ArrayList<>();
         ObjectNode behind = prepare(warnings);
         joinWorld(warnings);

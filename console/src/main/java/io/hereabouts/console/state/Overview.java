@@ -1,9 +1,9 @@
 package io.hereabouts.console.state;
 
-import io.hereabouts.console.map.BoundingBox;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.map.Clusters;
 import io.hereabouts.console.map.MarkerPoint;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -26,8 +26,12 @@ import org.jspecify.annotations.Nullable;
  * @param limit the most entities in the list
  * @param hasNames whether the user may see and search the names that entities have in the world model
  */
-public record Overview(
-        @Nullable Predicate<String> search, boolean onlySilent, @Nullable BoundingBox viewport, int limit, boolean hasNames) {
+record Overview(
+        @Nullable Predicate<String> search,
+        boolean onlySilent,
+        @Nullable BoundingBox viewport,
+        int limit,
+        boolean hasNames) {
 
     /** Once the list or the markers have so many bytes of payloads, their further entities have none. */
     private static final int MAX_PAYLOAD_BYTES = 1 << 20;

@@ -1,8 +1,8 @@
 package io.hereabouts.console.state;
 
-import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.state.Page.Cursor;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -41,7 +41,7 @@ public final class RecentEvents implements AutoCloseable {
      * @param geofence the entity id of the geofence; null for {@code silent} and {@code resumed}
      * @param time the event time, as in RFC 3339
      */
-    public record Event(String event, String entity, @Nullable String geofence, String time) {}
+    record Event(String event, String entity, @Nullable String geofence, String time) {}
 
     /** The Kafka timestamp orders events across partitions. The event time cannot, because a replay brings history. */
     private record Entry(long timestamp, long sequence, Event event) {}
@@ -72,7 +72,7 @@ public final class RecentEvents implements AutoCloseable {
     }
 
     /** Returns up to {@code limit} of the wanted events, the newest first. */
-    public List<Event> find(Predicate<Event> isWanted, int limit) {
+    List<Event> find(Predicate<Event> isWanted, int limit) {
         return newestFirst.stream()
                 .map(Entry::event)
                 .filter(isWanted)
@@ -81,7 +81,7 @@ public final class RecentEvents implements AutoCloseable {
     }
 
     /** Says why new events do not arrive at present, if that is so. */
-    public Optional<String> outage() {
+    Optional<String> outage() {
         return follower.dead().or(() -> follower.notReady().stream().findFirst());
     }
 

@@ -2,8 +2,8 @@ package io.hereabouts.console.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.console.map.BoundingBox;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;

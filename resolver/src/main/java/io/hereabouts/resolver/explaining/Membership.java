@@ -215,7 +215,11 @@ public final class Membership {
                 .map(Category::path)
                 .orElse("entity");
         return new Comparison.Target(
-                entity.geometry(), entity.id(), entity.properties().displayName().orElse(null), category, foundBy);
+                entity.geometry(),
+                entity.id(),
+                entity.properties().displayName().orElse(null),
+                category,
+                foundBy);
     }
 
     private Resolution resolution() throws UnresolvableException, WorldUnavailableException {

@@ -1,7 +1,5 @@
 package io.hereabouts.resolver.importing;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.io.BufferedReader;
@@ -12,10 +10,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;

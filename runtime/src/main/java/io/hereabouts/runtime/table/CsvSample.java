@@ -50,7 +50,9 @@ public record CsvSample(Charset encoding, char separator, TableSample table) {
         Charset charset = encoding == null ? guessEncoding(head, in) : encoding;
         String text = new String(head, charset).replaceFirst("^\uFEFF", "");
         // the limit has probably cut the last line
-        String lines = head.length < TableSample.MAX_BYTES ? text : text.substring(0, Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1);
+        String lines = head.length < TableSample.MAX_BYTES
+                ? text
+                : text.substring(0, Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1);
         if (lines.isEmpty() && !text.isEmpty()) {
             throw new IOException("the header is longer than " + (TableSample.MAX_BYTES >> 20) + " MiB");
         }

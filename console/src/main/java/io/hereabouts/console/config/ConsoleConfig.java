@@ -1,0 +1,148 @@
+package io.hereabouts.console.config;
+
+import io.hereabouts.bridge.config.SecuritySettings;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.PemFiles;
+import io.hereabouts.runtime.settings.Problems;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * What the console is configured with; see {@link StackSettings.Console}. Immutable.
+ *
+ * @param port 0 for any free one
+ * @param edge with a port, and the scheme {@code mqtt}, {@code mqtts}, {@code ws} or {@code wss}
+ */
+public record ConsoleConfig(
+        String host,
+        int port,
+        Optional<URI> url,
+        URI edge,
+        Optional<TrustManagerFactory> trust,
+        Optional<String> backgroundTiles,
+        Optional<String> backgroundAttribution,
+        Optional<SecuritySettings> security,
+        UserPropertyNames names,
+        DescriptorLimits descriptors,
+        KafkaConnection kafka,
+        TopicCatalogue topics,
+        Duration edgeTimeout) {
+
+    private static final int MAX_PORT = 65_535;
+
+    /**
+     * @param mqttPorts of the edge in this process; empty if there is none
+     * @throws InvalidSettingsException naming each setting that is wrong
+     */
+    public static ConsoleConfig of(StackSettings settings, KafkaConnection kafka, Map<MqttListener, Integer> mqttPorts)
+            throws InvalidSettingsException {
+        StackSettings.Console console = settings.console();
+        Problems problems = new Problems();
+        problems.collect(() -> port(console.port()));
+        ConsoleConfig config = new ConsoleConfig(
+                console.host(),
+                console.port(),
+                problems.collect(() -> console.url().map(text -> origin("console.url", text, "http"))),
+                problems.collect(() ->
+                        console.edge().map(ConsoleConfig::edge).orElseGet(() -> listener(settings.mqtt(), mqttPorts))),
+                problems.collect(() -> console.cafile().map(file -> PemFiles.trust("console.cafile", file))),
+                problems.collect(() -> console.backgroundTiles().map(ConsoleConfig::template)),
+                console.backgroundAttribution(),
+                settings.security()
+                        .file()
+                        .map(file ->
+                                new SecuritySettings(file, settings.security().reload(), false)),
+                problems.collect(() ->
+                        new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""))),
+                problems.collect(() -> Settings.descriptorLimits(settings)),
+                kafka,
+                Settings.topics(settings),
+                settings.router().edgeTimeout());
+        problems.throwIfAny();
+        return config;
+    }
+
+    public boolean edgeHasTls() {
+        return List.of("mqtts", "wss").contains(edge.getScheme());
+    }
+
+    /** How this machine reaches what is bound to an address, as the host of a URL. */
+    public static String reachable(String bound) {
+        if (bound.equals("0.0.0.0") || bound.equals("::")) {
+            return "127.0.0.1";
+        }
+        return bound.contains(":") && !bound.startsWith("[") ? "[" + bound + "]" : bound;
+    }
+
+    private static int port(int port) {
+        if (port < 0 || port > MAX_PORT) {
+            throw new IllegalArgumentException("console.port is " + port + ", expected 0 to " + MAX_PORT);
+        }
+        return port;
+    }
+
+    private static URI listener(StackSettings.Mqtt mqtt, Map<MqttListener, Integer> ports) {
+        MqttListener first = Collections.min(mqtt.listeners());
+        String host = "://" + reachable(mqtt.host()) + ":";
+        StackSettings.Websocket websocket = mqtt.websocket();
+        return URI.create(
+                switch (first) {
+                    case TCP -> "mqtt" + host + ports.getOrDefault(first, mqtt.port());
+                    case TLS ->
+                        "mqtts" + host + ports.getOrDefault(first, mqtt.tls().port());
+                    case WEBSOCKET -> "ws" + host + ports.getOrDefault(first, websocket.port()) + websocket.path();
+                    case SECURE_WEBSOCKET ->
+                        "wss" + host + ports.getOrDefault(first, websocket.securePort()) + websocket.path();
+                });
+    }
+
+    private static URI edge(String text) {
+        URI url = origin("console.edge", text, "mqtt");
+        return url.getPort() > 0 ? url : URI.create(url + (url.getScheme().equals("mqtt") ? ":1883" : ":8883"));
+    }
+
+    /** Normalized as browsers write the header {@code Origin}. */
+    private static URI origin(String key, String text, String scheme) {
+        String wrong = "%s: expected %s://host[:port] or %ss://host[:port], without user and path"
+                .formatted(key, scheme, scheme);
+        try {
+            URI url = new URI(text.toLowerCase(Locale.ROOT)
+                    .replaceFirst("/$", "")
+                    .replaceFirst("^(?:(http:.*):80|(https:.*):443)$", "$1$2"));
+            if (!url.toString().matches(scheme + "s?://[^/@?#]+")
+                    || url.getHost() == null
+                    || url.getPort() == 0
+                    || url.getPort() > MAX_PORT) {
+                throw new IllegalArgumentException(wrong);
+            }
+            return url;
+        } catch (URISyntaxException e) {
+            // without the cause, which quotes the URL with any password
+            throw new IllegalArgumentException(wrong);
+        }
+    }
+
+    private static String template(String text) {
+        if (!Stream.of("{z}", "{x}", "{y}").allMatch(text::contains)
+                || !text.replaceAll("\\{[zxy]}", "0").matches("https?://[^{}\\s]+")) {
+            throw new IllegalArgumentException(
+                    "console.background-tiles: expected an HTTP URL with the placeholders {z}, {x} and {y} only");
+        }
+        return text;
+    }
+}

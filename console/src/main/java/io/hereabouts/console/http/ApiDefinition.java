@@ -1,0 +1,109 @@
+package io.hereabouts.console.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.runtime.ops.BufferingHandler;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.QueryParameters;
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
+import io.javalin.router.Endpoint;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Refuses the query parameters and the bodies that an OpenAPI document does not declare. It runs before every endpoint
+ * of that API, so an endpoint cannot forget the check, and cannot take a parameter that is not documented. Immutable.
+ */
+public final class ApiDefinition implements Handler {
+
+    private static final String PARAMETERS = ApiDefinition.class.getName() + ".parameters";
+
+    private record Operation(QueryParameters parameters, boolean takesBody) {}
+
+    private static final Operation UNDOCUMENTED = new Operation(QueryParameters.NONE, false);
+
+    private final JsonNode document;
+    private final Map<String, Operation> operations = new HashMap<>();
+
+    /** @param owner a class whose package has the OpenAPI document as the resource {@code openapi.json} */
+    public ApiDefinition(Class<?> owner) {
+        this.document = read(owner);
+        String root = document.at("/servers/0/url").asText();
+        for (Map.Entry<String, JsonNode> path : document.required("paths").properties()) {
+            for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
+                if (method.getValue().has("responses")) {
+                    operations.put(
+                            key(method.getKey(), root + path.getKey()),
+                            new Operation(
+                                    parameters(document, path.getValue(), method.getValue()),
+                                    method.getValue().has("requestBody")));
+                }
+            }
+        }
+    }
+
+    /** The OpenAPI document, which must not be changed. */
+    public JsonNode document() {
+        return document;
+    }
+
+    /** Returns the first value of each query parameter of a request that has passed the check. */
+    static Map<String, String> parameters(Context http) {
+        return Objects.requireNonNull(http.attribute(PARAMETERS));
+    }
+
+    @Override
+    public void handle(Context http) {
+        Endpoint endpoint = http.endpoints().matchedHttpEndpoint();
+        // Javalin answers a HEAD request itself, without an endpoint.
+        if (endpoint == null || endpoint.path.equals(Routes.ANY_PATH)) {
+            return;
+        }
+        Operation operation = operations.getOrDefault(key(endpoint.method.name(), endpoint.path), UNDOCUMENTED);
+        http.attribute(PARAMETERS, operation.parameters().parse(http.queryString()));
+        if (!operation.takesBody()
+                && http.req().getAttribute(BufferingHandler.BODY) instanceof byte[] body
+                && body.length > 0) {
+            throw new HttpStatusException(400, "body: " + http.method() + " " + http.path() + " takes none");
+        }
+    }
+
+    /** Javalin writes a placeholder for several segments as {@code <id>}, and OpenAPI writes it with braces. */
+    private static String key(String method, String path) {
+        return method.toUpperCase(Locale.ROOT) + " "
+                + path.replaceAll("[{<]\\w+[>}]", "*").replaceFirst("/$", "");
+    }
+
+    private static QueryParameters parameters(JsonNode document, JsonNode path, JsonNode operation) {
+        List<JsonNode> inQuery = Stream.of(path, operation)
+                .flatMap(each -> each.path("parameters").valueStream())
+                .map(each -> each.has("$ref")
+                        ? document.requiredAt(each.get("$ref").asText().substring(1))
+                        : each)
+                .filter(each -> each.path("in").asText().equals("query"))
+                .toList();
+        return new QueryParameters(
+                inQuery.stream().map(each -> each.path("name").asText()).toList(),
+                inQuery.stream()
+                        .filter(each -> each.at("/schema/type").asText().equals("array")
+                                && each.path("explode").asBoolean(true))
+                        .map(each -> each.path("name").asText())
+                        .collect(Collectors.toSet()));
+    }
+
+    private static JsonNode read(Class<?> owner) {
+        try (InputStream in = owner.getResourceAsStream("openapi.json")) {
+            return Request.JSON.readTree(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.hereabouts.console.http;
+
+import io.javalin.http.Context;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.zip.GZIPOutputStream;
+
+/** Responses that are compressed once and sent many times. Stateless. */
+public final class Gzip {
+
+    private Gzip() {}
+
+    public static byte[] compress(byte[] content) {
+        var bytes = new ByteArrayOutputStream();
+        try (var gzip = new GZIPOutputStream(bytes)) {
+            gzip.write(content);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Returns whether the client accepts gzip, and if so declares that the response has this encoding. */
+    public static boolean negotiate(Context http) {
+        http.header("Vary", "Accept-Encoding").disableCompression();
+        boolean accepted = String.valueOf(http.header("Accept-Encoding")).contains("gzip");
+        if (accepted) {
+            http.header("Content-Encoding", "gzip");
+        }
+        return accepted;
+    }
+}

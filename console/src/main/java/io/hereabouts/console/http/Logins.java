@@ -1,0 +1,154 @@
+package io.hereabouts.console.http;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /api/session}. A cookie stands for credentials, which stay in memory because edges ask for them too. They are
+ * checked at each request, so a changed security file takes effect without a new login. Thread-safe.
+ */
+public final class Logins {
+
+    private static final int MAX_LOGINS = 10_000;
+    private static final int MAX_PER_USER = 20;
+    private static final int MAX_FORM_BYTES = 12 << 10;
+    private static final Duration LIFETIME = Duration.ofHours(12);
+
+    private record Form(@Nullable String user, @Nullable String password) {}
+
+    private record Login(Optional<String> user, String authorization, long nanos) {}
+
+    private final ConsoleConfig config;
+    private final HttpAuthenticator authenticator;
+    private final Cache<String, Login> byCookie = Caffeine.newBuilder()
+            .maximumSize(MAX_LOGINS)
+            .expireAfterWrite(LIFETIME)
+            .build();
+
+    public Logins(ConsoleConfig config, HttpAuthenticator authenticator) {
+        this.config = config;
+        this.authenticator = authenticator;
+    }
+
+    public void addTo(RoutesConfig routes) {
+        routes.get("/api/session", this::show);
+        routes.post("/api/session", this::logIn);
+        routes.delete("/api/session", http -> {
+            byCookie.invalidate(cookie(http));
+            setCookie(http.status(204), "", Duration.ZERO);
+        });
+    }
+
+    /** @throws HttpStatusException as {@link HttpAuthenticator#authenticate} */
+    public Request authenticate(Context http) {
+        Login login = byCookie.getIfPresent(cookie(http));
+        try {
+            if (login != null) {
+                return new Request(
+                        http, authenticator.reauthenticate(login.authorization(), http.ip()), login.authorization());
+            }
+            String authorization = http.header("Authorization");
+            return new Request(http, authenticator.authenticate(authorization, http.ip()), authorization);
+        } catch (HttpStatusException e) {
+            if (e.status() == 401 || e.status() == 403) {
+                // or a page that polls with an old password would lock its address out
+                byCookie.invalidate(cookie(http));
+            }
+            throw e;
+        }
+    }
+
+    /** Whether the login by which a request was authenticated has ended since. */
+    public boolean hasEnded(Request request) {
+        return !Objects.equals(request.authorization(), authorization(request.http()));
+    }
+
+    private @Nullable String authorization(Context http) {
+        Login login = byCookie.getIfPresent(cookie(http));
+        return login == null ? http.header("Authorization") : login.authorization();
+    }
+
+    private void show(Context http) {
+        try {
+            http.json(describe(authenticate(http).caller()));
+        } catch (HttpStatusException e) {
+            http.json(describe(authenticator.authenticate(null, http.ip())));
+        }
+    }
+
+    private void logIn(Context http) {
+        Form form = Request.body(http, Form.class, MAX_FORM_BYTES);
+        String authorization = HttpAuthenticator.basic(
+                Objects.requireNonNullElse(form.user(), ""), Request.required("password", form.password()));
+        Caller caller = authenticator.authenticate(authorization, http.ip());
+        byCookie.invalidate(cookie(http));
+        setCookie(http, store(new Login(caller.user(), authorization, System.nanoTime())), LIFETIME);
+        http.json(describe(caller));
+    }
+
+    /** A user's oldest login ends, so that nobody can displace those of others. */
+    private synchronized String store(Login login) {
+        byCookie.asMap().entrySet().stream()
+                .filter(each -> each.getValue().user().equals(login.user()))
+                .sorted(Comparator.comparingLong(
+                        each -> login.nanos() - each.getValue().nanos()))
+                .skip(MAX_PER_USER - 1)
+                .forEach(each -> byCookie.invalidate(each.getKey()));
+        String cookie = UUID.randomUUID().toString();
+        byCookie.put(cookie, login);
+        return cookie;
+    }
+
+    private ObjectNode describe(Caller caller) {
+        ObjectNode session = Request.JSON
+                .createObjectNode()
+                .put("secured", authenticator.isSecured())
+                .put("authenticated", caller.user().isPresent())
+                .put("user", caller.user().orElse(null))
+                .put("propertyPrefix", config.names().prefix())
+                .put("backgroundTiles", config.backgroundTiles().isPresent() ? "/api/background/{z}/{x}/{y}" : null)
+                .put("backgroundAttribution", config.backgroundAttribution().orElse(null));
+        session.putObject("permissions")
+                .put("readWorld", caller.may(Permission.READ_WORLD))
+                .put("writeWorld", caller.may(Permission.WRITE_WORLD))
+                .put("readState", caller.may(Permission.READ_STATE))
+                .put("administer", caller.may(Permission.ADMINISTER));
+        session.putObject("mqtt")
+                .put("host", config.edge().getHost())
+                .put("port", config.edge().getPort())
+                .put("tls", config.edgeHasTls());
+        return session;
+    }
+
+    private void setCookie(Context http, String value, Duration age) {
+        boolean secure =
+                config.url().filter(url -> url.getScheme().equals("https")).isPresent();
+        http.header(
+                "Set-Cookie",
+                "%s=%s; Path=/api; Max-Age=%s; HttpOnly; SameSite=Strict%s"
+                        .formatted(cookieName(http), value, age.toSeconds(), secure ? "; Secure" : ""));
+    }
+
+    private static String cookie(Context http) {
+        return Objects.requireNonNullElse(http.cookie(cookieName(http)), "");
+    }
+
+    /** Browsers share cookies among the ports of a host. */
+    private static String cookieName(Context http) {
+        return "hereabouts-" + http.req().getLocalPort();
+    }
+}

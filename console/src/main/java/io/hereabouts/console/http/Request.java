@@ -1,0 +1,185 @@
+package io.hereabouts.console.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.runtime.ops.BufferingHandler;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.QueryParameters;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.javalin.http.Context;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
+
+/** An authenticated request. Its methods refuse bad input by an {@link HttpStatusException}. For one thread. */
+public final class Request {
+
+    public static final int MAX_BODY_BYTES = 2 << 20;
+
+    public static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .addModule(new SimpleModule()
+                    .addSerializer(Instant.class, ToStringSerializer.instance)
+                    .addSerializer(Geometry.class, new JsonSerializer<>() {
+                        @Override
+                        public void serialize(Geometry geometry, JsonGenerator json, SerializerProvider unused)
+                                throws IOException {
+                            GeometryCodec.writeGeoJson(geometry, json);
+                        }
+                    }))
+            .build();
+
+    private final Context http;
+    private final Caller caller;
+    private final @Nullable String authorization;
+
+    Request(Context http, Caller caller, @Nullable String authorization) {
+        this.http = http;
+        this.caller = caller;
+        this.authorization = authorization;
+    }
+
+    public Context http() {
+        return http;
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    /** The caller's credentials as an {@code Authorization} header, also after a login; null if there are none. */
+    @Nullable
+    public String authorization() {
+        return authorization;
+    }
+
+    /** A query parameter; empty if it is absent. */
+    public String query(String name) {
+        return parameters().getOrDefault(name, "");
+    }
+
+    /** All query parameters by name. The {@link ApiDefinition} has refused those that the endpoint does not take. */
+    public Map<String, String> parameters() {
+        return ApiDefinition.parameters(http);
+    }
+
+    /** The values of a query parameter that may be repeated, as categories. */
+    public Set<Category> categories(String name) {
+        return parsed(
+                name, () -> http.queryParams(name).stream().map(Category::of).collect(Collectors.toSet()));
+    }
+
+    /** A query parameter from 0 to {@code max}. */
+    public int query(String name, int otherwise, int max) {
+        return query(name).isEmpty() ? otherwise : number(name, query(name), max);
+    }
+
+    /** The body as a record. Unknown members are refused; absent ones are null, see {@link #required}. */
+    public <T> T body(Class<T> type) {
+        return body(http, type, MAX_BODY_BYTES);
+    }
+
+    static <T> T body(Context http, Class<T> type, int maxBytes) {
+        try {
+            return required("body", JSON.readValue(text(http, maxBytes), type));
+        } catch (UnrecognizedPropertyException e) {
+            throw QueryParameters.unknown(
+                    "field",
+                    e.getPropertyName(),
+                    e.getKnownPropertyIds().stream()
+                            .map(String::valueOf)
+                            .sorted()
+                            .toList());
+        } catch (JsonMappingException e) {
+            throw new HttpStatusException(
+                    400,
+                    e.getPath().isEmpty()
+                            ? "body: expected one JSON object"
+                            : e.getPath().get(0).getFieldName()
+                                    + ": is malformed or of the wrong type, see /api/openapi.json");
+        } catch (JsonProcessingException e) {
+            throw new HttpStatusException(
+                    400, "body: is not JSON: " + e.getOriginalMessage().replaceAll("Source: [^;]*; ", ""));
+        }
+    }
+
+    /** The body as it was sent. */
+    public byte[] bytes() {
+        return bytes(http, MAX_BODY_BYTES);
+    }
+
+    /** The limit holds for a chunked body too. */
+    private static byte[] bytes(Context http, int maxBytes) {
+        byte[] body = (byte[]) http.req().getAttribute(BufferingHandler.BODY);
+        if (body.length > maxBytes) {
+            throw new HttpStatusException(413, "body: is larger than " + maxBytes + " bytes");
+        }
+        return body;
+    }
+
+    /** The body as text in UTF-8. */
+    public static String text(Context http, int maxBytes) {
+        try {
+            return UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(bytes(http, maxBytes)))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new HttpStatusException(400, "body: is not UTF-8");
+        }
+    }
+
+    public static <T> T required(String name, @Nullable T value) {
+        if (value == null) {
+            throw new HttpStatusException(400, name + ": is missing");
+        }
+        return value;
+    }
+
+    /** The result of a parser, whose {@link IllegalArgumentException} is the sender's fault. */
+    public static <T> T parsed(String name, Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, name + ": " + e.getMessage());
+        }
+    }
+
+    /** Returns the text, or refuses it if an edge would close a connection that sends it. */
+    public static String mqttString(String name, String text) {
+        return parsed(name, () -> {
+            Message.requireText(text);
+            return text;
+        });
+    }
+
+    public static int number(String name, String text, int max) {
+        if (!text.matches("\\d{1,10}") || Long.parseLong(text) > max) {
+            throw new HttpStatusException(400, name + ": is '" + text + "', expected 0 to " + max);
+        }
+        return Integer.parseInt(text);
+    }
+}

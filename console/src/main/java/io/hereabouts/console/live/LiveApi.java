@@ -1,0 +1,149 @@
+package io.hereabouts.console.live;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.datatypes.MqttTopic;
+import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
+import io.hereabouts.bridge.publish.PublishRules;
+import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.console.http.Logins;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
+import io.hereabouts.console.world.IndexedWorld;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Shares;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.javalin.http.HandlerType;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code /api/live} and {@code /api/publish}. The edge authorizes both, by the caller's ACL. Thread-safe. */
+public final class LiveApi {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LiveApi.class);
+
+    private record Subscribe(
+            @Nullable String topicFilter,
+            int qos,
+            @Nullable Map<String, String> properties,
+            @Nullable String location) {}
+
+    private record Publish(
+            @Nullable String topic,
+            @Nullable String payload,
+            @Nullable Integer qos,
+            boolean retain,
+            @Nullable String entity,
+            @Nullable String location) {}
+
+    private final ConsoleConfig config;
+    private final Shares clients;
+    private final Logins logins;
+    private final IndexedWorld world;
+
+    public LiveApi(ConsoleConfig config, Shares clients, Logins logins, IndexedWorld world) {
+        this.config = config;
+        this.clients = clients;
+        this.logins = logins;
+        this.world = world;
+    }
+
+    public void addTo(Routes routes) {
+        routes.addSelfAuthorizing(HandlerType.POST, "/api/live", this::stream);
+        routes.addSelfAuthorizing(HandlerType.POST, "/api/publish", this::publish);
+    }
+
+    private @Nullable Void stream(Request request) {
+        request.caller().require(request.caller().subscribes(), "a grant to subscribe");
+        Subscribe asked = request.body(Subscribe.class);
+        String filter = Request.required("topicFilter", asked.topicFilter());
+        Mqtt5Subscribe subscribe = Mqtt5Subscribe.builder()
+                .topicFilter(Request.parsed("topicFilter", () -> MqttTopicFilter.of(filter)))
+                .qos(qos(asked.qos()))
+                .userProperties(new SubscribeProperties(asked.properties()).toMqtt(config.names()))
+                .build();
+        LiveBuffer buffer = new LiveBuffer(config.names());
+        try (EdgeConnection connection = new EdgeConnection(config, clients, request)) {
+            connection.connect(properties(null, asked.location())
+                    .extend()
+                    .add(config.names().eventTime(), EventTimeProperty.ALWAYS)
+                    .build());
+            LiveStatus status = new LiveStatus();
+            connection.listen(status.before(publish -> buffer.add(publish, Instant.now()), subscribe));
+            Optional<String> reason = connection.subscribe(subscribe);
+            if (asked.properties() != null && asked.properties().containsKey("neighborhood")) {
+                connection.subscribe(LiveStatus.SUBSCRIBE);
+            }
+            new LiveStream(request, logins, world).run(connection, reason.orElse(null), buffer, status);
+        } catch (IOException e) {
+            LOG.debug("The browser has closed a live stream", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return null;
+    }
+
+    private @Nullable Void publish(Request request) throws InterruptedException {
+        request.caller().require(request.caller().publishes(), "a grant to publish");
+        Publish asked = request.body(Publish.class);
+        String topic = topic(Request.required("topic", asked.topic()));
+        Mqtt5Publish publish = Mqtt5Publish.builder()
+                .topic(Request.parsed("topic", () -> MqttTopic.of(topic)))
+                .payload(Objects.requireNonNullElse(asked.payload(), "").getBytes(UTF_8))
+                .qos(qos(Objects.requireNonNullElse(asked.qos(), 1)))
+                .retain(asked.retain())
+                .userProperties(properties(asked.entity(), asked.location()))
+                .build();
+        try (EdgeConnection connection = new EdgeConnection(config, clients, request)) {
+            connection.connect(Mqtt5UserProperties.of());
+            connection.publish(publish);
+        }
+        return null;
+    }
+
+    /** Applies the rules of an edge, because at QoS 0 the edge has no way to refuse. */
+    private static String topic(String name) {
+        try {
+            PublishRules.checkTopicNames(Request.mqttString("topic", name), null);
+            return name;
+        } catch (RefusedException e) {
+            throw new HttpStatusException(400, "topic: " + e.getMessage());
+        }
+    }
+
+    /** Checked here, because at QoS 0 the edge has no way to refuse. */
+    private Mqtt5UserProperties properties(@Nullable String entity, @Nullable String location) {
+        var properties = Mqtt5UserProperties.builder();
+        if (entity != null) {
+            Request.parsed(
+                    "entity",
+                    () -> properties.add(
+                            config.names().entity(), EntityId.of(entity).value()));
+        }
+        if (location != null) {
+            Request.parsed("location", () -> {
+                GeofenceCodec.readLocation(location);
+                return properties.add(config.names().location(), location);
+            });
+        }
+        return properties.build();
+    }
+
+    private static MqttQos qos(int code) {
+        return Optional.ofNullable(MqttQos.fromCode(code))
+                .orElseThrow(() -> new HttpStatusException(400, "qos: is " + code + ", expected 0, 1 or 2"));
+    }
+}

@@ -1,0 +1,111 @@
+package io.hereabouts.console.live;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A PUBLISH as the live view lists it, cut to a bounded size.
+ *
+ * @param at when the console received the message
+ * @param time the event time, which is earlier for a retained or replayed message
+ * @param payload Base64 if {@code binary}
+ * @param bytes of the whole payload
+ * @param correlationData Base64
+ * @param expiryInterval seconds
+ */
+record LiveMessage(
+        Instant at,
+        Instant time,
+        String topic,
+        int qos,
+        boolean retain,
+        @Nullable String entity,
+        List<String> events,
+        String payload,
+        boolean binary,
+        int bytes,
+        List<List<String>> userProperties,
+        @Nullable String contentType,
+        @Nullable String responseTopic,
+        @Nullable String correlationData,
+        @Nullable Long expiryInterval) {
+
+    private static final int MAX_LENGTH = 4_096;
+    private static final int MAX_PROPERTIES = 64;
+
+    static LiveMessage of(Mqtt5Publish publish, UserPropertyNames names, Instant at) {
+        ByteBuffer payload = publish.getPayload().orElse(ByteBuffer.allocate(0));
+        String text = text(payload);
+        OptionalLong expiry = publish.getMessageExpiryInterval();
+        return new LiveMessage(
+                at,
+                eventTime(publish, names, at),
+                cut(publish.getTopic()),
+                publish.getQos().getCode(),
+                publish.isRetain(),
+                values(publish, names.entity()).findFirst().orElse(null),
+                values(publish, names.detect()).toList(),
+                text == null ? base64(payload) : text,
+                text == null,
+                payload.remaining(),
+                publish.getUserProperties().asList().stream()
+                        .limit(MAX_PROPERTIES)
+                        .map(each -> List.of(cut(each.getName()), cut(each.getValue())))
+                        .toList(),
+                publish.getContentType().map(LiveMessage::cut).orElse(null),
+                publish.getResponseTopic().map(LiveMessage::cut).orElse(null),
+                publish.getCorrelationData().map(LiveMessage::base64).orElse(null),
+                expiry.isPresent() ? expiry.getAsLong() : null);
+    }
+
+    /** Returns the time in the user property {@code event-time}, or else the arrival. */
+    static Instant eventTime(Mqtt5Publish publish, UserPropertyNames names, Instant arrival) {
+        return values(publish, names.eventTime())
+                .flatMap(text -> Timestamps.parse(text).stream().mapToObj(Instant::ofEpochMilli))
+                .findFirst()
+                .orElse(arrival);
+    }
+
+    /** Of the user properties with this name. */
+    static Stream<String> values(Mqtt5Publish publish, String name) {
+        return publish.getUserProperties().asList().stream()
+                .filter(each -> each.getName().toString().equals(name))
+                .map(each -> each.getValue().toString());
+    }
+
+    /** Null if it is binary. A character that the cut divides is left out. */
+    private static @Nullable String text(ByteBuffer payload) {
+        CharBuffer text = CharBuffer.allocate(MAX_LENGTH);
+        if (UTF_8.newDecoder()
+                .decode(head(payload), text, payload.remaining() <= MAX_LENGTH)
+                .isError()) {
+            return null;
+        }
+        return text.flip().chars().anyMatch(c -> c < ' ' && !Character.isWhitespace(c)) ? null : text.toString();
+    }
+
+    private static String base64(ByteBuffer bytes) {
+        return UTF_8.decode(Base64.getEncoder().encode(head(bytes))).toString();
+    }
+
+    private static ByteBuffer head(ByteBuffer bytes) {
+        return bytes.slice(bytes.position(), Math.min(bytes.remaining(), MAX_LENGTH));
+    }
+
+    private static String cut(MqttUtf8String string) {
+        String text = string.toString();
+        return text.substring(0, Math.min(text.length(), MAX_LENGTH));
+    }
+}

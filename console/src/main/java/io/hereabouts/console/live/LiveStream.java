@@ -1,0 +1,103 @@
+package io.hereabouts.console.live;
+
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.http.Logins;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.map.MarkerPoint;
+import io.hereabouts.console.world.IndexedWorld;
+import io.hereabouts.console.world.WorldIndex;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.BufferingHandler;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
+
+/** Writes a subscription to a browser as NDJSON, on the thread of its request, which alone waits for that browser. */
+final class LiveStream {
+
+    private static final Duration TICK = Duration.ofMillis(250);
+
+    /** Only a write shows that the browser has gone. */
+    private static final int TICKS_PER_HEARTBEAT = 3;
+
+    private record Subscribed(String type, String client, @Nullable String reason) {}
+
+    private record Notice(String type, @Nullable String reason) {}
+
+    private final Request request;
+    private final Logins logins;
+    private final IndexedWorld world;
+
+    /** Empty unless the caller may read the world. */
+    private Optional<WorldIndex> places = Optional.empty();
+
+    LiveStream(Request request, Logins logins, IndexedWorld world) {
+        this.request = request;
+        this.logins = logins;
+        this.world = world;
+    }
+
+    /**
+     * Returns when the connection or the login has ended.
+     *
+     * @param reason of the SUBACK
+     * @throws IOException if the browser has gone, or has not read for the server's idle timeout
+     */
+    void run(EdgeConnection connection, @Nullable String reason, LiveBuffer buffer, LiveStatus status)
+            throws IOException, InterruptedException {
+        request.http().status(200).contentType("application/x-ndjson").header(BufferingHandler.BUFFERING_HEADER, "no");
+        write(new Subscribed("subscribed", connection.id(), reason));
+        String end = null;
+        for (long tick = 0; end == null; tick++) {
+            end = connection.awaitEnd(TICK);
+            boolean isHeartbeat = tick % TICKS_PER_HEARTBEAT == 0;
+            if (logins.hasEnded(request) || (isHeartbeat && !reauthorize())) {
+                end = "the login has ended";
+                break;
+            }
+            Optional<String> problems = status.takeChange();
+            if (problems.isPresent()) {
+                write(new Notice("status", problems.get()));
+            }
+            LiveBuffer.Batch batch = buffer.drain(this::place);
+            if (isHeartbeat || !batch.messages().isEmpty()) {
+                write(batch);
+            }
+        }
+        write(new Notice("closed", end));
+    }
+
+    /** False if the credentials no longer hold. Messages go on without a world: the edge decides on those. */
+    private boolean reauthorize() {
+        places = Optional.empty();
+        try {
+            if (logins.authenticate(request.http()).caller().may(Permission.READ_WORLD)) {
+                places = Optional.of(world.recent());
+            }
+            return true;
+        } catch (WorldUnavailableException e) {
+            return true;
+        } catch (HttpStatusException e) {
+            return e.status() != 401 && e.status() != 403;
+        }
+    }
+
+    private Optional<Coordinate> place(String id) {
+        return places.flatMap(index -> index.entity(EntityId.of(id)))
+                .filter(PhysicalEntity::hasGeometry)
+                .map(entity -> MarkerPoint.of(entity.geometry()).getCoordinate());
+    }
+
+    private void write(Object line) throws IOException {
+        OutputStream out = request.http().res().getOutputStream();
+        out.write(Request.JSON.writeValueAsBytes(line));
+        out.write('\n');
+        out.flush();
+    }
+}

@@ -1,0 +1,188 @@
+package io.hereabouts.console.live;
+
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.bridge.subscription.ConstraintParser;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
+import io.hereabouts.console.world.Feature;
+import io.hereabouts.console.world.IndexedWorld;
+import io.hereabouts.console.world.WorldIndex;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.Reference;
+import io.hereabouts.model.neighborhood.Stage;
+import io.hereabouts.resolver.filters.FilterBuilder;
+import io.hereabouts.resolver.filters.FilterBuilder.TooLargeException;
+import io.hereabouts.resolver.world.CategoryWarning;
+import io.hereabouts.resolver.world.Resolution;
+import io.hereabouts.resolver.world.UnresolvableException;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Shares;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.javalin.http.HandlerType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import net.sf.geographiclib.Geodesic;
+import net.sf.geographiclib.GeodesicMask;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
+
+/** {@code /api/resolve} and {@code /api/constraint}: what a subscription would mean. Thread-safe. */
+public final class ResolveApi {
+
+    // of one list of features
+    private static final int MAX_FEATURES = 5_000;
+    private static final int MAX_VERTICES = 200_000;
+
+    private static final int CIRCLE_SIDES = 90;
+    private static final int RESOLUTIONS = 2;
+    private static final int CHECKS = 2;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private record Resolved(long worldVersion, int count, List<String> warnings, List<ResolvedStage> stages) {}
+
+    private record ResolvedStage(
+            int count, boolean selected, boolean moving, List<Feature> references, List<Feature> features) {}
+
+    private record Asked(@Nullable Map<String, String> properties, @Nullable String location) {}
+
+    private record Checked(@Nullable Geometry area, boolean checkedAgainstWorld) {}
+
+    private final WorldModel world;
+    private final IndexedWorld indexed;
+    private final DescriptorLimits limits;
+    private final FilterBuilder filters;
+
+    /** Leaves database connections to a resolver in the same process. */
+    private final Shares resolutions = new Shares("resolutions", RESOLUTIONS, TIMEOUT);
+
+    /** Leaves processors to an edge in the same process. */
+    private final Shares checks = new Shares("checks of subscriptions", CHECKS, TIMEOUT);
+
+    public ResolveApi(WorldModel world, IndexedWorld indexed, DescriptorLimits limits, int partitions) {
+        this.world = world;
+        this.indexed = indexed;
+        this.limits = limits;
+        this.filters = new FilterBuilder(world, partitions);
+    }
+
+    public void addTo(Routes routes) {
+        routes.add(
+                HandlerType.POST,
+                "/api/resolve",
+                Permission.READ_WORLD,
+                request -> resolutions.call(request.caller().owner(), () -> resolve(request)));
+        routes.addSelfAuthorizing(HandlerType.POST, "/api/constraint", request -> {
+            Caller caller = request.caller();
+            caller.require(
+                    caller.subscribes() || caller.may(Permission.READ_WORLD),
+                    "a grant to subscribe or the permission " + Permission.READ_WORLD);
+            return checks.call(caller.owner(), () -> check(request));
+        });
+    }
+
+    private Resolved resolve(Request request)
+            throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
+        NeighborhoodDescriptor descriptor =
+                new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
+        return describe(descriptor, filters.check(descriptor));
+    }
+
+    private Resolved describe(NeighborhoodDescriptor descriptor, Resolution resolution)
+            throws WorldUnavailableException {
+        WorldIndex index = indexed.recent();
+        List<ResolvedStage> stages = new ArrayList<>();
+        for (int i = 0; i < descriptor.stages().size(); i++) {
+            Stage stage = descriptor.stages().get(i);
+            List<Feature> references = features(index, stage.named());
+            for (Reference reference : stage.references()) {
+                if (reference instanceof Reference.ToGeometry inline) {
+                    references.add(Feature.of(GeometryCodec.readWkt(inline.wkt())));
+                }
+            }
+            List<EntityId> ids = resolution.stages().get(i);
+            stages.add(new ResolvedStage(
+                    ids.size(), descriptor.select().contains(i), stage.moving(), references, features(index, ids)));
+        }
+        List<String> warnings = CategoryWarning.in(descriptor, resolution, world).stream()
+                .map(CategoryWarning::text)
+                .toList();
+        return new Resolved(resolution.worldVersion(), resolution.selected().size(), warnings, stages);
+    }
+
+    private static List<Feature> features(WorldIndex index, List<EntityId> ids) {
+        List<Feature> features = new ArrayList<>();
+        int vertices = 0;
+        for (int i = 0; i < Math.min(ids.size(), MAX_FEATURES) && vertices < MAX_VERTICES; i++) {
+            PhysicalEntity entity = index.entity(ids.get(i)).orElse(null);
+            if (entity != null) {
+                features.add(Feature.of(entity.with(EntityProperties.NONE)));
+                vertices += entity.geometry().getNumPoints();
+            }
+        }
+        return features;
+    }
+
+    /**
+     * Refuses what an edge or a resolver would refuse. Without read-world, the world model is not asked, because a
+     * refusal would tell the caller which entities exist, also outside the caller's grants.
+     */
+    private Checked check(Request request) throws UnresolvableException, WorldUnavailableException, TooLargeException {
+        Asked asked = request.body(Asked.class);
+        Optional<Location> location = Request.parsed(
+                "location", () -> Optional.ofNullable(asked.location()).map(GeofenceCodec::readLocation));
+        ConstraintParser.Valid valid = new SubscribeProperties(asked.properties()).parse(limits);
+        Geofence fence = valid.constraint().geofence();
+        boolean readsWorld = request.caller().may(Permission.READ_WORLD);
+        if (readsWorld && fence instanceof Geofence.OfEntity of) {
+            fence = filters.check(of).orElseThrow(() -> new HttpStatusException(422, of.refusal()));
+        }
+        if (readsWorld && valid.descriptor().isPresent()) {
+            filters.check(valid.descriptor().get());
+        }
+        return new Checked(area(fence, location), readsWorld);
+    }
+
+    private static @Nullable Geometry area(@Nullable Geofence fence, Optional<Location> location) {
+        if (fence instanceof Geofence.Around around) {
+            fence = location.map(around::at).orElse(null);
+        }
+        if (fence instanceof Circle circle) {
+            return polygon(circle);
+        }
+        return fence instanceof Polygons polygons ? polygons.geometry() : null;
+    }
+
+    /** For drawing: longitudes go on beyond the antimeridian. */
+    private static Geometry polygon(Circle circle) {
+        return new GeometryFactory()
+                .createPolygon(IntStream.rangeClosed(0, CIRCLE_SIDES)
+                        .mapToObj(i -> Geodesic.WGS84.Direct(
+                                circle.center().lat(),
+                                circle.center().lon(),
+                                -360.0 * (i % CIRCLE_SIDES) / CIRCLE_SIDES,
+                                circle.metres(),
+                                GeodesicMask.STANDARD | GeodesicMask.LONG_UNROLL))
+                        .map(to -> new Coordinate(to.lon2, to.lat2))
+                        .toArray(Coordinate[]::new));
+    }
+}

@@ -1,0 +1,122 @@
+package io.hereabouts.console.ogc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.http.ApiDefinition;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
+import io.hereabouts.console.ogc.Documents.Document;
+import io.hereabouts.console.state.LatestState;
+import io.hereabouts.console.world.IndexedWorld;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Shares;
+import io.javalin.http.HandlerType;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * {@code /ogc}: routes and authorizes the requests of OGC API - Features. The collection {@code state} needs
+ * {@code read-state}, and the others need {@code read-world}. The documents that describe only the service are public.
+ * Thread-safe.
+ */
+public final class OgcApi {
+
+    private static final String ROOT = "/ogc";
+
+    private interface Resource {
+        Document read(Documents documents, Request request) throws Exception;
+    }
+
+    private record Categories(SortedMap<String, FeatureCollection> byId) {}
+
+    private final Optional<URI> publicUrl;
+    private final IndexedWorld world;
+    private final StateCollection state;
+    private final ApiDefinition definition = new ApiDefinition(OgcApi.class);
+
+    /** Leaves processors to an edge in the same process. A tool asks for all of its layers at once, so they wait. */
+    private final Shares readers = new Shares("requests to " + ROOT, 4, Duration.ofSeconds(30));
+
+    public OgcApi(Optional<URI> publicUrl, IndexedWorld world, LatestState state) {
+        this.publicUrl = publicUrl;
+        this.world = world;
+        this.state = new StateCollection(state);
+    }
+
+    public void addTo(Routes routes) {
+        routes.enforce(ROOT, definition);
+        JsonNode openApi = definition.document();
+        add(routes, "", (documents, request) -> documents.landingPage());
+        add(routes, "/conformance", (documents, request) -> documents.conformance());
+        add(routes, "/api", (documents, request) -> documents.definition(openApi));
+        add(routes, "/collections", (documents, request) -> documents.collections(readable(request.caller())));
+        add(routes, "/collections/{name}", (documents, request) -> documents.collection(collection(request)));
+        add(routes, "/collections/{name}/schema", (documents, request) -> documents.schema(collection(request)));
+        add(
+                routes,
+                "/collections/{name}/items",
+                (documents, request) -> documents.items(collection(request), request.parameters(), Instant.now()));
+        add(
+                routes,
+                "/collections/{name}/items/<id>",
+                (documents, request) ->
+                        documents.item(collection(request), request.http().pathParam("id")));
+    }
+
+    private void add(Routes routes, String path, Resource resource) {
+        routes.addSelfAuthorizing(HandlerType.GET, ROOT + path, request -> {
+            // SameOrigin has checked that the header Host names this console.
+            String origin = publicUrl
+                    .map(URI::toString)
+                    .orElseGet(() -> "http://" + request.http().host());
+            Shares.Permit permit = readers.acquire(request.caller().owner());
+            try (permit) {
+                Document document = resource.read(new Documents(origin + ROOT), request);
+                request.http()
+                        .status(200)
+                        .contentType(document.mediaType())
+                        .result(Request.JSON.writeValueAsBytes(document.content()));
+                return null;
+            }
+        });
+    }
+
+    private List<FeatureCollection> readable(Caller caller) throws WorldUnavailableException {
+        caller.require(
+                caller.may(Permission.READ_WORLD) || caller.may(Permission.READ_STATE),
+                "the permission " + Permission.READ_WORLD + " or " + Permission.READ_STATE);
+        List<FeatureCollection> collections = new ArrayList<>();
+        if (caller.may(Permission.READ_WORLD)) {
+            collections.addAll(categories().values());
+        }
+        if (caller.may(Permission.READ_STATE)) {
+            collections.add(state);
+        }
+        return collections;
+    }
+
+    private SortedMap<String, FeatureCollection> categories() throws WorldUnavailableException {
+        return world.recent()
+                .derived(Categories.class, all -> new Categories(CategoryCollection.allOf(all)))
+                .byId();
+    }
+
+    private FeatureCollection collection(Request request) throws WorldUnavailableException {
+        String id = request.http().pathParam("name");
+        if (id.equals(StateCollection.ID)) {
+            request.caller().require(Permission.READ_STATE);
+            return state;
+        }
+        request.caller().require(Permission.READ_WORLD);
+        return Optional.ofNullable(categories().get(id))
+                .orElseThrow(() ->
+                        new HttpStatusException(404, "unknown collection '" + id + "', see " + ROOT + "/collections"));
+    }
+}

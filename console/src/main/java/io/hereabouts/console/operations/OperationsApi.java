@@ -1,0 +1,143 @@
+package io.hereabouts.console.operations;
+
+import static io.hereabouts.bridge.security.Permission.ADMINISTER;
+import static io.javalin.http.HandlerType.DELETE;
+import static io.javalin.http.HandlerType.GET;
+import static io.javalin.http.HandlerType.POST;
+
+import io.hereabouts.bridge.admin.EdgeClient;
+import io.hereabouts.bridge.admin.Edges;
+import io.hereabouts.bridge.diagnostics.Disclosure;
+import io.hereabouts.bridge.diagnostics.Explanation;
+import io.hereabouts.bridge.diagnostics.Paging;
+import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.console.explain.Explainer;
+import io.hereabouts.console.explain.Question;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.ops.EdgeSummary;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Shares;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Edges, clients, subscriptions and explanations. Follows the leases, and asks edges as the caller. Thread-safe. */
+public final class OperationsApi implements AutoCloseable {
+
+    private record Asked(
+            @Nullable String client,
+            @Nullable String topic,
+            @Nullable String entity,
+            @Nullable String location,
+            @Nullable String geofence,
+            @Nullable String payload,
+            @Nullable String publisher) {}
+
+    private final Explainer explainer;
+    private final TopicFollower leases;
+
+    /** An explanation reads whole Kafka topics. */
+    private final Shares explaining = new Shares("explanations", 2, Duration.ofSeconds(5));
+
+    private volatile List<EdgeClient> edges = List.of();
+
+    public OperationsApi(ConsoleConfig config, WorldModel world) {
+        this.explainer = new Explainer(
+                new Explanation.Stack(config.kafka(), config.topics(), config.edgeTimeout()),
+                () -> world,
+                config.descriptors(),
+                Clock.systemUTC());
+        EdgesLog log = new EdgesLog(config.kafka(), "hereabouts-console-edges", config.topics());
+        this.leases = log.follower(() -> {
+            log.read(event -> {});
+            edges = Edges.leased(log.registry(), config.edgeTimeout());
+        });
+        leases.start();
+    }
+
+    public void addTo(Routes routes) {
+        routes.add(GET, "/api/edges", ADMINISTER, request -> {
+            List<EdgeSummary> all = edges(request).summaries();
+            return Map.of(
+                    "edges",
+                    all,
+                    "fieldEdges",
+                    all.stream().flatMap(edge -> edge.fieldEdges().stream()).toList());
+        });
+        routes.add(
+                GET,
+                "/api/clients",
+                ADMINISTER,
+                request -> page("clients", edges(request).clients(request.query("q"), paging(request))));
+        routes.add(GET, "/api/subscriptions", ADMINISTER, request -> {
+            String client = request.query("client");
+            return page(
+                    "subscriptions", edges(request).subscriptions(client.isEmpty() ? null : client, paging(request)));
+        });
+        routes.add(GET, "/api/clients/{id}", ADMINISTER, request -> edges(request)
+                .diagnose(request.http().pathParam("id"), Map.of())
+                .client());
+        routes.add(POST, "/api/clients/{id}/disconnect", ADMINISTER, request -> {
+            edges(request).disconnect(request.http().pathParam("id"));
+            return null;
+        });
+        routes.add(DELETE, "/api/clients/{id}", ADMINISTER, request -> {
+            edges(request).endSession(request.http().pathParam("id"));
+            return null;
+        });
+        routes.addSelfAuthorizing(POST, "/api/explain", this::explain);
+    }
+
+    private Edges edges(Request request) {
+        return new Edges(edges, request.authorization());
+    }
+
+    private static Paging paging(Request request) {
+        return Paging.parse(request.http().queryParam("offset"), request.http().queryParam("limit"));
+    }
+
+    private static Object page(String name, Edges.Listing<?> listing) {
+        return Map.of(
+                "total", listing.total(), "unreachable", listing.unreachable().keySet(), name, listing.items());
+    }
+
+    private Object explain(Request request) throws InterruptedException {
+        if (request.caller().user().isEmpty()) {
+            request.caller().require(ADMINISTER);
+        }
+        Asked asked = request.body(Asked.class);
+        Question question;
+        try {
+            question = new Question(
+                    Request.required("client", asked.client()),
+                    Request.required("topic", asked.topic()),
+                    asked.entity(),
+                    asked.location(),
+                    asked.geofence(),
+                    asked.payload(),
+                    asked.publisher());
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, String.valueOf(e.getMessage()));
+        }
+        Shares.Permit permit = explaining.acquire(request.caller().owner());
+        try (permit) {
+            return explainer.explain(
+                    question,
+                    new Explainer.Asker(edges(request), request.caller().user(), Disclosure.to(request.caller())));
+        } catch (TimeoutException e) {
+            throw new HttpStatusException(503, "Kafka: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        leases.close();
+    }
+}

@@ -1,0 +1,92 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Shares;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.javalin.http.HandlerType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /api/state}: the latest state of entities, as the tracker has computed it. Thread-safe. */
+public final class StateApi {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private record Forget(@Nullable List<@Nullable String> entities) {}
+
+    private final LatestState state;
+    private final WorldModel world;
+    private final DescriptorLimits limits;
+
+    /** Leaves processors and database connections to an edge and a resolver in the same process. */
+    private final Shares searches = new Shares("searches of the state", 4, TIMEOUT);
+
+    /** Each request opens Kafka clients of its own. */
+    private final Shares forgetting = new Shares("requests to forget entities", 1, TIMEOUT);
+
+    public StateApi(LatestState state, WorldModel world, DescriptorLimits limits) {
+        this.state = state;
+        this.world = world;
+        this.limits = limits;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add(HandlerType.GET, "/api/state", Permission.READ_STATE, request -> search(request, false));
+        routes.add(HandlerType.POST, "/api/state", Permission.READ_STATE, request -> {
+            request.caller().require(Permission.READ_WORLD);
+            return search(request, true);
+        });
+        routes.add(HandlerType.GET, "/api/state/<id>", Permission.READ_STATE, request -> state.feature(id(request)));
+        routes.add(
+                HandlerType.DELETE,
+                "/api/state/<id>",
+                Permission.ADMINISTER,
+                request -> forget(request, List.of(id(request))));
+        routes.add(
+                HandlerType.POST, "/api/state/forget", Permission.ADMINISTER, request -> forget(request, ids(request)));
+    }
+
+    private Object search(Request request, boolean hasDescriptor) throws Exception {
+        QueryParser parser = new QueryParser(request.parameters(), request.caller(), world);
+        return searches.call(
+                request.caller().owner(),
+                () -> state.search(
+                        parser,
+                        hasDescriptor
+                                ? new DescriptorParser(limits)
+                                        .parse(Request.text(request.http(), Request.MAX_BODY_BYTES))
+                                : null));
+    }
+
+    private @Nullable Object forget(Request request, List<EntityId> ids) throws InterruptedException {
+        Shares.Permit permit = forgetting.acquire(request.caller().owner());
+        try (permit) {
+            state.forget(ids);
+            return null;
+        }
+    }
+
+    private static EntityId id(Request request) {
+        return Request.parsed("id", () -> EntityId.of(request.http().pathParam("id")));
+    }
+
+    private static List<EntityId> ids(Request request) {
+        List<@Nullable String> given =
+                Request.required("entities", request.body(Forget.class).entities());
+        if (given.size() > QueryParser.MAX_LIMIT) {
+            throw new HttpStatusException(
+                    400, "entities: has " + given.size() + " ids, the limit is " + QueryParser.MAX_LIMIT);
+        }
+        return Request.parsed("entities", () -> given.stream()
+                .map(id -> EntityId.of(Objects.requireNonNullElse(id, "")))
+                .toList());
+    }
+}

@@ -1,0 +1,105 @@
+package io.hereabouts.console.upload;
+
+import io.hereabouts.console.world.IndexedWorld;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.resolver.importing.Feature.Bad;
+import io.hereabouts.resolver.importing.Feature.Entity;
+import io.hereabouts.resolver.importing.FeatureReader;
+import io.hereabouts.resolver.importing.ImportSummary;
+import io.hereabouts.resolver.importing.WorldFile;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+
+/**
+ * All that an uploaded file holds. It is in memory as a whole, so that an import is one change set: either all
+ * entities are written, or none.
+ *
+ * @param byId in the order of the file
+ * @param rejections the first rejected features; the summary counts all of them
+ */
+record UploadedEntities(Map<EntityId, PhysicalEntity> byId, ImportSummary summary, List<Rejection> rejections) {
+
+    static final UploadedEntities NONE =
+            new UploadedEntities(Map.of(), new ImportSummary.Counter().summary(), List.of());
+
+    private static final int MAX_ENTITIES = 250_000;
+    private static final int MAX_REJECTIONS = 200;
+    private static final int MAX_TEXT_LENGTH = 400;
+    private static final int MAX_SHOWN_FEATURES = 5_000;
+    private static final int MAX_SHOWN_VERTICES = 250_000;
+
+    /** @param position such as {@code line 17} */
+    record Rejection(String position, @Nullable String id, String reason) {}
+
+    /** An entity as a preview shows it. */
+    record Shown(String id, @Nullable String name, @Nullable Geometry geometry) {}
+
+    /**
+     * @param maxBytes the memory that the entities may take
+     * @throws HttpStatusException 413 if there are too many entities
+     */
+    static UploadedEntities read(WorldFile file, Upload.Reading reading, long maxBytes) throws IOException {
+        Map<EntityId, PhysicalEntity> byId = new LinkedHashMap<>();
+        List<Rejection> rejections = new ArrayList<>();
+        var counter = new ImportSummary.Counter();
+        long bytes = 0;
+        try (FeatureReader reader = file.open(reading)) {
+            for (var next = reader.next(); next.isPresent(); next = reader.next()) {
+                reading.featureEnded();
+                counter.add(next.get());
+                if (next.get() instanceof Entity read) {
+                    byId.put(read.entity().id(), read.entity());
+                    bytes += IndexedWorld.bytes(read.entity());
+                } else if (next.get() instanceof Bad bad && rejections.size() < MAX_REJECTIONS) {
+                    String id = bad.id();
+                    rejections.add(new Rejection(bad.position(), id == null ? null : cut(id), cut(bad.reason())));
+                }
+                if (bytes > maxBytes || byId.size() > MAX_ENTITIES) {
+                    throw new HttpStatusException(
+                            413,
+                            "The file has more entities than the console can import at once; it stopped after "
+                                    + (byId.size() - 1) + ". " + Upload.USE_THE_COMMAND);
+                }
+            }
+        }
+        return new UploadedEntities(byId, counter.summary(), rejections);
+    }
+
+    /** West, south, east and north in degrees; null if no entity has a geometry. */
+    @Nullable
+    List<Double> bbox() {
+        Envelope box = new Envelope();
+        byId.values().forEach(entity -> box.expandToInclude(entity.geometry().getEnvelopeInternal()));
+        return box.isNull() ? null : List.of(box.getMinX(), box.getMinY(), box.getMaxX(), box.getMaxY());
+    }
+
+    /** As many entities as a map can show at once, evenly spread over the file. */
+    List<Shown> sample() {
+        List<PhysicalEntity> all = List.copyOf(byId.values());
+        long vertices =
+                all.stream().mapToLong(each -> each.geometry().getNumPoints()).sum();
+        int step = 1 + (int) Math.max((all.size() - 1) / MAX_SHOWN_FEATURES, vertices / MAX_SHOWN_VERTICES);
+        List<Shown> sample = new ArrayList<>();
+        for (int i = 0, shown = 0; i < all.size() && shown < MAX_SHOWN_VERTICES; i += step) {
+            PhysicalEntity entity = all.get(i);
+            sample.add(new Shown(
+                    entity.id().value(),
+                    entity.properties().displayName().map(UploadedEntities::cut).orElse(null),
+                    entity.hasGeometry() ? entity.geometry() : null));
+            shown += entity.geometry().getNumPoints();
+        }
+        return sample;
+    }
+
+    private static String cut(String text) {
+        return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "…";
+    }
+}

@@ -1,0 +1,230 @@
+package io.hereabouts.console.upload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
+import io.hereabouts.console.world.WorldChanges;
+import io.hereabouts.resolver.importing.ImportSummary;
+import io.hereabouts.resolver.importing.guess.ImportChoices;
+import io.hereabouts.resolver.importing.guess.ImportGuess;
+import io.hereabouts.resolver.importing.guess.ImportOption;
+import io.hereabouts.resolver.importing.manifest.FileFormats.Format;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Shares;
+import io.javalin.http.HandlerType;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /api/uploads}: a user announces a file, sends it in parts, previews it as often as needed, and imports it.
+ * The permission and the size are therefore checked before any of the file is sent, and no request is larger than
+ * others. GDAL never reads an upload, because its formats can name other files and URLs. Thread-safe.
+ */
+public final class UploadsApi implements AutoCloseable {
+
+    private static final int MAX_NAME_LENGTH = 255;
+    private static final int MAX_CATEGORIES = 20;
+
+    private record Announcement(@Nullable String name, @Nullable Long size) {}
+
+    private record Begun(String id) {}
+
+    private record Count(String name, long count) {}
+
+    /** What an import does, or would do. */
+    private record Outcome(
+            long added,
+            long replaced,
+            long duplicates,
+            long repaired,
+            long skipped,
+            long rejected,
+            List<UploadedEntities.Rejection> rejections,
+            List<Count> categories) {}
+
+    private record Preview(
+            String format,
+            List<String> columns,
+            Map<String, Object> options,
+            @Nullable String nameColumn,
+            @Nullable String problem,
+            Outcome outcome,
+            @Nullable List<Double> bbox,
+            List<UploadedEntities.Shown> features) {}
+
+    private final WorldModel world;
+    private final WorldChanges changes;
+    private final Uploads uploads = new Uploads();
+    private final Shares readings = new Shares("previews and imports", 2, Duration.ofSeconds(30));
+    private final long maxEntityBytes = Runtime.getRuntime().maxMemory() / 8;
+
+    /** @param changes has to be thread-safe */
+    public UploadsApi(WorldModel world, WorldChanges changes) {
+        this.world = world;
+        this.changes = changes;
+    }
+
+    public void addTo(Routes routes) {
+        Permission write = Permission.WRITE_WORLD;
+        routes.add(HandlerType.POST, "/api/uploads", write, this::begin);
+        routes.add(HandlerType.GET, "/api/uploads/{id}", write, request -> upload(request)
+                .progress());
+        routes.add(HandlerType.PATCH, "/api/uploads/{id}", write, request -> {
+            String offset = request.parameters().getOrDefault("offset", "0");
+            upload(request).append(Request.number("offset", offset, Upload.MAX_BYTES), request.bytes());
+            return null;
+        });
+        routes.add(HandlerType.DELETE, "/api/uploads/{id}", write, request -> {
+            upload(request);
+            uploads.delete(request.http().pathParam("id"));
+            return null;
+        });
+        routes.add(HandlerType.POST, "/api/uploads/{id}/preview", write, request -> read(request, this::preview));
+        routes.add(HandlerType.POST, "/api/uploads/{id}/import", write, request -> {
+            Object outcome = read(request, this::write);
+            uploads.delete(request.http().pathParam("id"));
+            return outcome;
+        });
+    }
+
+    private Begun begin(Request request) throws IOException {
+        Announcement file = request.body(Announcement.class);
+        String name = Request.required("name", file.name());
+        long size = Request.required("size", file.size());
+        if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
+            throw new HttpStatusException(400, "name: expected 1 to " + MAX_NAME_LENGTH + " characters");
+        }
+        if (size <= 0) {
+            throw new HttpStatusException(400, "The file is empty.");
+        }
+        Upload.requireWithinLimit(size);
+        return new Begun(uploads.begin(request.caller().owner(), name, size));
+    }
+
+    private Upload upload(Request request) {
+        return uploads.get(request.caller().owner(), request.http().pathParam("id"));
+    }
+
+    /** What a request does with an upload whose options are complete. */
+    private interface Use {
+        Object of(ImportGuess guess, Upload upload, Upload.Reading reading) throws Exception;
+    }
+
+    private Object read(Request request, Use use) throws Exception {
+        ImportChoices given = choices(request.body(JsonNode.class));
+        Upload upload = upload(request);
+        Upload.Reading reading = upload.newReading();
+        Shares.Permit permit = readings.acquire(request.caller().owner());
+        try (permit) {
+            ImportGuess guess = ImportGuess.of(upload.content(), upload.name(), given, reading);
+            if (guess.format() == Format.OTHER) {
+                throw new HttpStatusException(
+                        415,
+                        "The console reads CSV (.csv, .tsv, .txt), OpenStreetMap, and GeoJSON in WGS 84. This file has"
+                                + " another format or coordinate reference system. " + Upload.USE_THE_COMMAND);
+            }
+            if (guess.format() == Format.OSM_PBF || guess.format() == Format.OSM_XML) {
+                reading.allowLongGaps();
+            }
+            return use.of(guess, upload, reading);
+        } catch (IOException e) {
+            throw new HttpStatusException(422, upload.explain(e));
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ImportChoices choices(JsonNode body) {
+        if (!body.isObject()) {
+            throw new HttpStatusException(400, "body: expected an object of options");
+        }
+        return Request.parsed("options", () -> {
+            Map<ImportOption, String> values = new EnumMap<>(ImportOption.class);
+            body.forEachEntry((key, value) -> {
+                ImportOption option = ImportOption.of(key);
+                if (!(option.isFlag() ? value.isBoolean() : value.isTextual())) {
+                    throw new IllegalArgumentException(
+                            key + ": expected a " + (option.isFlag() ? "boolean" : "string"));
+                }
+                values.put(option, value.asText());
+            });
+            return new ImportChoices(values);
+        });
+    }
+
+    /** A problem that other options may solve is part of the preview, because the user needs its columns for that. */
+    private Preview preview(ImportGuess guess, Upload upload, Upload.Reading reading) throws WorldUnavailableException {
+        String problem = guess.problem().orElse(null);
+        UploadedEntities read = UploadedEntities.NONE;
+        try {
+            read = problem == null ? entities(guess, reading) : read;
+        } catch (IOException e) {
+            problem = upload.explain(e);
+        }
+        Map<String, Object> options = new LinkedHashMap<>();
+        guess.choices().values().forEach((option, value) -> options.put(option.key(), option.isFlag() ? true : value));
+        String format = guess.format().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return new Preview(
+                format,
+                guess.columns(),
+                options,
+                guess.nameColumn().orElse(null),
+                problem,
+                outcome(read),
+                read.bbox(),
+                read.sample());
+    }
+
+    private Outcome write(ImportGuess guess, Upload upload, Upload.Reading reading) throws Exception {
+        if (guess.problem().isPresent()) {
+            throw new HttpStatusException(422, guess.problem().get());
+        }
+        UploadedEntities read = entities(guess, reading);
+        if (read.byId().isEmpty()) {
+            throw new HttpStatusException(422, upload.name() + " has no valid entity. The preview says why.");
+        }
+        Outcome outcome = outcome(read);
+        reading.beginWriting();
+        changes.apply(new ChangeSet(read.byId(), Set.of()));
+        return outcome;
+    }
+
+    private UploadedEntities entities(ImportGuess guess, Upload.Reading reading) throws IOException {
+        return UploadedEntities.read(
+                guess.reader(guess.choices().rules().withLimitedComplexity()), reading, maxEntityBytes);
+    }
+
+    private Outcome outcome(UploadedEntities read) throws WorldUnavailableException {
+        ImportSummary summary = read.summary();
+        int added = world.missing(read.byId().keySet()).ids().size();
+        return new Outcome(
+                added,
+                read.byId().size() - added,
+                summary.duplicates(),
+                summary.repaired(),
+                summary.skipped(),
+                summary.bad(),
+                read.rejections(),
+                summary.byCategory().entrySet().stream()
+                        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                        .limit(MAX_CATEGORIES)
+                        .map(each -> new Count(each.getKey(), each.getValue()))
+                        .toList());
+    }
+
+    @Override
+    public void close() {
+        uploads.close();
+    }
+}

@@ -1,0 +1,5 @@
+/** Receives a file in parts, previews it, and imports it into the world model. */
+@NullMarked
+package io.hereabouts.console.upload;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,196 @@
+package io.hereabouts.console.world;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
+import io.hereabouts.console.map.Clusters;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.resolver.world.WorldModel;
+import io.hereabouts.resolver.world.WorldStatistics;
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Shares;
+import io.javalin.http.HandlerType;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Coordinate;
+
+/** {@code /api/world} and {@code /api/entities}. Thread-safe. */
+public final class EntitiesApi {
+
+    private static final String ENTITY = "/api/entities/<id>";
+    private static final int DEFAULT_LIMIT = 20;
+    private static final int MAX_LIMIT = 1_000;
+    private static final int MAX_TEXT = 256;
+    private static final int MAX_RADIUS = 10_000;
+
+    private record Summary(long version, long entities, @Nullable List<Double> bbox, List<Count> categories) {}
+
+    private record Count(String name, long count) {}
+
+    private record Matches(int total, List<Match> entities) {}
+
+    /** @param matched the property that has the text, as {@code key=value}, if neither the id nor the name has it */
+    private record Match(String id, List<String> categories, @Nullable String name, @Nullable String matched) {}
+
+    private record Found(int total, List<Surroundings.Hit> entities) {}
+
+    private record Places(List<Clusters.Cluster> clusters) {}
+
+    private final WorldModel world;
+    private final IndexedWorld indexed;
+    private final WorldChanges changes;
+
+    /** A search can read every entity. This leaves processors to an edge in the same process. */
+    private final Shares scans = new Shares("searches of the world model", 4, Duration.ofSeconds(30));
+
+    public EntitiesApi(WorldModel world, IndexedWorld indexed, WorldChanges changes) {
+        this.world = world;
+        this.indexed = indexed;
+        this.changes = changes;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add(HandlerType.GET, "/api/world", Permission.READ_WORLD, request -> summary());
+        routes.add(HandlerType.GET, "/api/entities", Permission.READ_WORLD, scanning(this::search));
+        routes.add(HandlerType.GET, "/api/world/at", Permission.READ_WORLD, scanning(this::at));
+        routes.add(HandlerType.GET, "/api/world/clusters", Permission.READ_WORLD, scanning(this::clusters));
+        routes.add(HandlerType.GET, ENTITY, Permission.READ_WORLD, request -> tagged(request, existing(request)));
+        routes.add(HandlerType.PUT, ENTITY, Permission.WRITE_WORLD, this::put);
+        routes.add(HandlerType.PATCH, ENTITY, Permission.WRITE_WORLD, this::patch);
+        routes.add(HandlerType.DELETE, ENTITY, Permission.WRITE_WORLD, this::delete);
+    }
+
+    private Routes.Endpoint scanning(Routes.Endpoint endpoint) {
+        return request -> {
+            Shares.Permit permit = scans.acquire(request.caller().owner());
+            try (permit) {
+                return endpoint.answer(request);
+            }
+        };
+    }
+
+    private Summary summary() throws WorldUnavailableException {
+        WorldIndex index = indexed.recent();
+        WorldStatistics all = index.statistics();
+        return new Summary(
+                index.version(),
+                all.entities(),
+                all.boundingBox().isEmpty() ? null : all.boundingBox(),
+                all.byCategory().entrySet().stream()
+                        .map(each -> new Count(each.getKey(), each.getValue()))
+                        .toList());
+    }
+
+    private Matches search(Request request) throws WorldUnavailableException {
+        String text = searchText(request);
+        int offset = request.query("offset", 0, Integer.MAX_VALUE);
+        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        WorldIndex index = indexed.recent();
+        Collection<PhysicalEntity> found =
+                text.isBlank() ? index.entities() : index.search().find(text);
+        return new Matches(
+                found.size(),
+                found.stream()
+                        .skip(offset)
+                        .limit(limit)
+                        .map(each -> new Match(
+                                each.id().value(),
+                                each.categories().stream().map(Category::path).toList(),
+                                WorldIndex.name(each),
+                                EntitySearch.matchingProperty(each, text).orElse(null)))
+                        .toList());
+    }
+
+    /** Returns the parameter {@code q}. Its length is limited, because each of its words costs a scan. */
+    public static String searchText(Request request) {
+        String text = request.query("q");
+        if (text.length() > MAX_TEXT) {
+            throw new HttpStatusException(400, "q: has " + text.length() + " characters, the limit is " + MAX_TEXT);
+        }
+        return text;
+    }
+
+    private Found at(Request request) throws WorldUnavailableException {
+        Map<String, String> given = request.parameters();
+        Coordinate position = new Coordinate(degrees("lon", given, 180), degrees("lat", given, 90));
+        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        List<Surroundings.Hit> hits = new Surroundings(position, request.query("radius", 0, MAX_RADIUS))
+                .in(indexed.recent(), request.categories("hide"));
+        return new Found(hits.size(), hits.subList(0, Math.min(limit, hits.size())));
+    }
+
+    private static double degrees(String name, Map<String, String> parameters, int max) {
+        String text = Request.required(name, parameters.get(name));
+        if (!text.matches("-?\\d+(\\.\\d+)?") || Math.abs(Double.parseDouble(text)) > max) {
+            throw new HttpStatusException(
+                    400, name + ": is '" + text + "', expected degrees from -" + max + " to " + max);
+        }
+        return Double.parseDouble(text);
+    }
+
+    private Places clusters(Request request) throws WorldUnavailableException {
+        Optional<Category> category = Optional.ofNullable(request.parameters().get("category"))
+                .map(path -> Request.parsed("category", () -> Category.of(path)));
+        return new Places(Clusters.of(indexed.recent().entities().stream()
+                .filter(entity ->
+                        entity.hasGeometry() && category.map(entity::isA).orElse(true))
+                .map(entity -> entity.geometry().getEnvelopeInternal())
+                .toList()));
+    }
+
+    private Feature put(Request request) throws WorldUnavailableException, InterruptedException {
+        PhysicalEntity entity = Feature.read(id(request), request.body(JsonNode.class));
+        synchronized (this) {
+            EntityTag.checkPreconditions(request.http(), entity.id(), world.entity(entity.id()));
+            apply(ChangeSet.upsert(List.of(entity)));
+        }
+        return tagged(request, entity);
+    }
+
+    private synchronized Feature patch(Request request) throws WorldUnavailableException, InterruptedException {
+        PhysicalEntity entity = Feature.patch(unchanged(request), request.body(JsonNode.class));
+        apply(ChangeSet.upsert(List.of(entity)));
+        return tagged(request, entity);
+    }
+
+    private synchronized @Nullable Void delete(Request request) throws WorldUnavailableException, InterruptedException {
+        apply(ChangeSet.delete(List.of(unchanged(request).id())));
+        return null;
+    }
+
+    private static Feature tagged(Request request, PhysicalEntity entity) {
+        request.http().header("ETag", EntityTag.of(entity));
+        return Feature.of(entity);
+    }
+
+    /** The existing entity, if it meets the preconditions of the request. */
+    private PhysicalEntity unchanged(Request request) throws WorldUnavailableException {
+        PhysicalEntity entity = existing(request);
+        EntityTag.checkPreconditions(request.http(), entity.id(), Optional.of(entity));
+        return entity;
+    }
+
+    private PhysicalEntity existing(Request request) throws WorldUnavailableException {
+        EntityId id = id(request);
+        return world.entity(id).orElseThrow(() -> new HttpStatusException(404, "unknown entity '" + id + "'"));
+    }
+
+    /** Makes one world version, after any other change that this console is making. */
+    public synchronized void apply(ChangeSet change) throws WorldUnavailableException, InterruptedException {
+        changes.apply(change);
+        indexed.changed();
+    }
+
+    private static EntityId id(Request request) {
+        return Request.parsed("id", () -> EntityId.of(request.http().pathParam("id")));
+    }
+}

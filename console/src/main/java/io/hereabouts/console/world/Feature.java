@@ -1,0 +1,127 @@
+package io.hereabouts.console.world;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.resolver.importing.ValidatedGeometry;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.QueryParameters;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.record.JsonProperties;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
+
+/**
+ * A GeoJSON Feature, with the foreign members {@code categories} and {@code name}.
+ *
+ * @param name the display name, which is derived from the properties
+ */
+public record Feature(
+        String type,
+        @Nullable String id,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String name,
+        @Nullable Geometry geometry,
+        List<String> categories,
+        Map<String, String> properties) {
+
+    /** GeoJSON allows other members too, but they would not be stored. {@code name} and {@code bbox} are derived. */
+    private static final List<String> MEMBERS =
+            List.of("type", "id", "name", "geometry", "categories", "properties", "bbox");
+
+    public static Feature of(PhysicalEntity entity) {
+        return new Feature(
+                "Feature",
+                entity.id().value(),
+                WorldIndex.name(entity),
+                entity.hasGeometry() ? entity.geometry() : null,
+                entity.categories().stream().map(Category::path).toList(),
+                entity.properties().sorted());
+    }
+
+    public static Feature of(Geometry geometry) {
+        return new Feature("Feature", null, null, geometry, List.of(), Map.of());
+    }
+
+    /**
+     * The entity that a Feature describes, by the rules of an import.
+     *
+     * @throws HttpStatusException 400 unless all of it can be stored
+     */
+    static PhysicalEntity read(EntityId id, JsonNode feature) {
+        require(feature.path("type").asText().equals("Feature"), "type: expected 'Feature'");
+        requireOnly(MEMBERS, feature);
+        require(
+                !feature.hasNonNull("id") || feature.get("id").asText().equals(id.value()),
+                "id: expected '" + id + "', as in the path");
+        require(feature.has("geometry"), "geometry: is missing; null makes a moving entity");
+        // the second is where an export has them
+        JsonNode categories =
+                feature.has("categories") ? feature.get("categories") : feature.at("/properties/categories");
+        return new PhysicalEntity(
+                id, geometry(feature.get("geometry")), categories(categories), properties(feature.path("properties")));
+    }
+
+    /**
+     * The entity with those of {@code geometry}, {@code categories} and {@code properties} replaced that the body has.
+     *
+     * @throws HttpStatusException 400 if the body has any other member, or unless all of it can be stored
+     */
+    static PhysicalEntity patch(PhysicalEntity entity, JsonNode body) {
+        require(body.isObject(), "body: expected one JSON object");
+        requireOnly(List.of("geometry", "categories", "properties"), body);
+        return new PhysicalEntity(
+                entity.id(),
+                body.has("geometry") ? geometry(body.get("geometry")) : entity.geometry(),
+                body.has("categories") ? categories(body.get("categories")) : entity.categories(),
+                body.has("properties") ? properties(body.get("properties")) : entity.properties());
+    }
+
+    private static Geometry geometry(JsonNode geoJson) {
+        return geoJson.isNull()
+                ? PhysicalEntity.NO_GEOMETRY
+                : Request.parsed("geometry", () -> ValidatedGeometry.ofSent(GeometryCodec.readGeoJson(geoJson)))
+                        .geometry();
+    }
+
+    private static SortedSet<Category> categories(JsonNode list) {
+        require(
+                list.isArray() && !list.isEmpty() && list.valueStream().allMatch(JsonNode::isTextual),
+                "categories: expected a list of at least one string");
+        return Request.parsed("categories", () -> list.valueStream()
+                .map(each -> Category.of(each.asText()))
+                .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    private static EntityProperties properties(JsonNode object) {
+        require(object.isObject() || object.isNull() || object.isMissingNode(), "properties: expected an object");
+        Map<String, String> given = JsonProperties.texts(object);
+        EntityProperties kept = new EntityProperties(given);
+        given.forEach((name, value) -> require(
+                kept.values().containsKey(name) || value.isEmpty() || name.equals(EntityProperties.CATEGORIES),
+                "properties." + name + ": has a control character, or exceeds the limits of an entity"));
+        return kept;
+    }
+
+    private static void requireOnly(List<String> members, JsonNode object) {
+        object.fieldNames().forEachRemaining(name -> {
+            if (!members.contains(name)) {
+                throw QueryParameters.unknown("field", name, members);
+            }
+        });
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new HttpStatusException(400, otherwise);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.hereabouts.console.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.password4j.BcryptFunction;
+import io.hereabouts.bridge.security.AccessControl;
+import io.hereabouts.bridge.security.Audit;
+import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.ops.BoundedConnector;
+import io.hereabouts.runtime.ops.BufferingHandler;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.javalin.Javalin;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the login endpoints on an HTTP server that has no Kafka and no edge behind it. */
+class LoginsTest {
+
+    private static final String HASH = hash("secret");
+
+    @TempDir
+    Path directory;
+
+    @AutoClose
+    private final Started started = new Started();
+
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private URI endpoint;
+
+    @BeforeEach
+    void start() throws Exception {
+        Path file = writeSecurityFile(HASH);
+        ConsoleConfig config = ConsoleConfig.of(
+                Settings.load(
+                        Optional.empty(),
+                        Map.of("security.file", file.toString(), "security.reload", "50ms"),
+                        Map.of()),
+                KafkaConnection.to("127.0.0.1:1"),
+                Map.of());
+        Clock clock = Clock.systemUTC();
+        AccessControl access = started.add(AccessControl.open(
+                config.security().orElseThrow(), new DescriptorParser(config.descriptors()), clock, outcome -> {}));
+        Logins logins = new Logins(config, new HttpAuthenticator(Optional.of(access), new Audit(clock)));
+        Javalin server = Javalin.create(javalin -> {
+                    javalin.jetty.addConnector((jetty, http) -> new BoundedConnector(jetty, http, "127.0.0.1", 0));
+                    javalin.jetty.modifyServer(jetty -> jetty.setHandler(new BufferingHandler(Request.MAX_BODY_BYTES)));
+                    logins.addTo(javalin.routes);
+                    javalin.routes.exception(HttpStatusException.class, (e, http) -> http.status(e.status()));
+                })
+                .start();
+        started.add(server::stop);
+        endpoint = URI.create("http://127.0.0.1:" + server.port() + "/api/session");
+    }
+
+    @Test
+    void shouldSetACookieThatScriptsAndOtherSitesCannotUse() throws Exception {
+        assertThat(post("ann", "secret", "").headers().firstValue("Set-Cookie").orElseThrow())
+                .startsWith("hereabouts-" + endpoint.getPort() + "=")
+                .endsWith("; Path=/api; Max-Age=43200; HttpOnly; SameSite=Strict");
+    }
+
+    @Test
+    void shouldSetNoCookieForAWrongPassword() throws Exception {
+        HttpResponse<String> refused = post("ann", "guess", "");
+
+        assertThat(refused.statusCode()).isEqualTo(401);
+        assertThat(refused.headers().firstValue("Set-Cookie")).isEmpty();
+    }
+
+    @Test
+    void shouldEndOnlyTheLoginThatLogsOut() throws Exception {
+        String laptop = logIn("ann", "");
+        String phone = logIn("ann", "");
+
+        send("DELETE", "", laptop);
+
+        assertThat(userOf(laptop)).isEmpty();
+        assertThat(userOf(phone)).isEqualTo("ann");
+    }
+
+    @Test
+    void shouldInvalidateThePreviousCookieAtANewLogin() throws Exception {
+        String previous = logIn("ann", "");
+
+        assertThat(userOf(logIn("bob", previous))).isEqualTo("bob");
+        assertThat(userOf(previous)).isEmpty();
+    }
+
+    @Test
+    void shouldEndOnlyTheOldestLoginOfAUserWhoExceedsTwenty() throws Exception {
+        String other = logIn("bob", "");
+        List<String> cookies = new ArrayList<>();
+        for (int i = 0; i < 21; i++) {
+            cookies.add(logIn("ann", ""));
+        }
+
+        assertThat(userOf(cookies.get(0))).isEmpty();
+        assertThat(userOf(cookies.get(1))).isEqualTo("ann");
+        assertThat(userOf(other)).isEqualTo("bob");
+    }
+
+    @Test
+    void shouldEndALoginPermanentlyWhenThePasswordChanges() throws Exception {
+        String cookie = logIn("ann", "");
+
+        writeSecurityFile(hash("changed"));
+        await().until(() -> userOf(cookie).isEmpty());
+        writeSecurityFile(HASH);
+        await().until(() -> post("ann", "secret", "").statusCode() == 200);
+
+        assertThat(userOf(cookie)).isEmpty();
+    }
+
+    private String logIn(String user, String previousCookie) throws Exception {
+        return post(user, "secret", previousCookie)
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow()
+                .split(";", 2)[0];
+    }
+
+    /** Returns the name of the user who is logged in with the cookie, or the empty string. */
+    private String userOf(String cookie) throws Exception {
+        return Request.JSON
+                .readTree(send("GET", "", cookie).body())
+                .required("user")
+                .asText("");
+    }
+
+    private HttpResponse<String> post(String user, String password, String cookie) throws Exception {
+        return send("POST", Request.JSON.writeValueAsString(Map.of("user", user, "password", password)), cookie);
+    }
+
+    private HttpResponse<String> send(String method, String body, String cookie) throws Exception {
+        return client.send(
+                HttpRequest.newBuilder(endpoint)
+                        .headers("Content-Type", "application/json", "Cookie", cookie)
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private Path writeSecurityFile(String passwordHash) throws IOException {
+        String yaml =
+                """
+                users:
+                  ann: {password: '%1$s', roles: [reader]}
+                  bob: {password: '%1$s', roles: [reader]}
+                roles: {reader: {permissions: [read-world]}}
+                """
+                        .formatted(passwordHash);
+        return Files.move(
+                Files.writeString(directory.resolve("next"), yaml),
+                directory.resolve("security.yaml"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static String hash(String password) {
+        return BcryptFunction.getInstance(4).hash(password).getResult();
+    }
+}

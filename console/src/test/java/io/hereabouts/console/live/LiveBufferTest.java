@@ -1,0 +1,107 @@
+package io.hereabouts.console.live;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class LiveBufferTest {
+
+    private static final Instant ARRIVAL = Instant.parse("2026-05-04T12:30:00Z");
+
+    private final LiveBuffer buffer = new LiveBuffer(UserPropertyNames.DEFAULT);
+
+    @Test
+    void shouldStayBoundedAndKeepEventsWhileNobodyReads() {
+        for (int i = 0; i < 12_000; i++) {
+            add("bus/" + i, "x".repeat(1_000), "location", "POINT (1 2)");
+        }
+        add("bus/1", "", "detect", "enter depot");
+
+        LiveBuffer.Batch batch = drain();
+
+        assertThat(batch.things()).hasSize(LiveBuffer.MAX_CHANGES);
+        assertThat(batch.things().toString()).hasSizeLessThan(4 << 20);
+        assertThat(batch.messages())
+                .hasSize(LiveBuffer.MAX_MESSAGES)
+                .flatExtracting(LiveMessage::events)
+                .containsExactly("enter depot");
+        assertThat(batch.omitted()).isEqualTo(12_001 - LiveBuffer.MAX_MESSAGES);
+    }
+
+    @Test
+    void shouldListALateMessageWithItsEventTimeButChangeNothing() {
+        fix("12:00", "POINT (1 2)");
+        fix("09:00", "POINT (3 4)");
+        assertThat(drain().things()).singleElement().satisfies(bus -> {
+            assertThat(bus.position()).containsExactly(1.0, 2.0);
+            assertThat(bus.payloads()).singleElement().asString().contains("at 12:00");
+        });
+
+        fix("08:00", "POINT (5 6)");
+        LiveBuffer.Batch batch = drain();
+
+        assertThat(batch.things()).isEmpty();
+        assertThat(batch.messages())
+                .extracting(LiveMessage::time)
+                .containsExactly(Instant.parse("2026-05-04T08:00:00Z"));
+    }
+
+    @Test
+    void shouldGoOnAfterAFixFromAClockThatIsAhead() {
+        fix("23:00", "POINT (1 2)");
+        fix("12:31", "POINT (3 4)");
+
+        assertThat(drain().things()).extracting(LiveBuffer.Thing::position).containsExactly(List.of(3.0, 4.0));
+    }
+
+    @Test
+    void shouldKeepThePayloadOfEachTopicNameOfAnEntityWithoutAPlace() {
+        add("engine", "57", "entity", "bus/1");
+        add("doors", "open", "entity", "bus/1");
+        add("engine", "3", "entity", "bus/1");
+
+        assertThat(drain().things()).singleElement().satisfies(bus -> {
+            assertThat(bus.position()).isNull();
+            assertThat(bus.payloads().toString())
+                    .contains("\"payload\":3}", "\"payload\":\"open\"")
+                    .doesNotContain("57");
+        });
+    }
+
+    private void fix(String time, String location) {
+        add(
+                "buses",
+                "at " + time,
+                "entity",
+                "bus/1",
+                "location",
+                location,
+                "event-time",
+                "2026-05-04T" + time + ":00Z");
+    }
+
+    private void add(String topic, String payload, String... namesAndValues) {
+        var properties = Mqtt5UserProperties.builder();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            properties = properties.add(namesAndValues[i], namesAndValues[i + 1]);
+        }
+        buffer.add(
+                Mqtt5Publish.builder()
+                        .topic(topic)
+                        .payload(payload.getBytes(UTF_8))
+                        .userProperties(properties.build())
+                        .build(),
+                ARRIVAL);
+    }
+
+    private LiveBuffer.Batch drain() {
+        return buffer.drain(id -> Optional.empty());
+    }
+}

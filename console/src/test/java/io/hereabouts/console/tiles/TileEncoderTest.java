@@ -1,0 +1,58 @@
+package io.hereabouts.console.tiles;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.MvtReader;
+import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.TagKeyValueMapConverter;
+import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.model.JtsLayer;
+import io.hereabouts.console.world.WorldIndex;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.GeometryFactory;
+
+class TileEncoderTest {
+
+    /** It reaches into all four tiles of zoom 1. */
+    private final PhysicalEntity school = new PhysicalEntity(
+            EntityId.of("school/1"),
+            new GeometryFactory().toGeometry(new Envelope(-10, 20, -10, 20)),
+            new TreeSet<>(List.of(Category.of("amenity/school"), Category.of("building/yes"))),
+            new EntityProperties(Map.of("name", "Hill School")));
+
+    @Test
+    void shouldLabelAnAreaOnceWhenItSpansSeveralTiles() throws IOException {
+        assertThat(inAllTiles(TileEncoder.LAYER, "name")).hasSize(4);
+        assertThat(inAllTiles(TileEncoder.LABEL_LAYER, "name")).containsExactly("Hill School");
+    }
+
+    @Test
+    void shouldDrawABuildingAsABuildingWhateverItsUse() throws IOException {
+        assertThat(inAllTiles(TileEncoder.LAYER, "category")).containsOnly("building/yes");
+    }
+
+    private List<String> inAllTiles(String layerName, String attribute) throws IOException {
+        List<String> values = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            byte[] tile = TileEncoder.encode(new WorldIndex(1, List.of(school)), new Tile(1, i % 2, i / 2), Set.of());
+            JtsLayer layer = MvtReader.loadMvt(
+                            new ByteArrayInputStream(tile), new GeometryFactory(), new TagKeyValueMapConverter())
+                    .getLayer(layerName);
+            if (layer != null) {
+                layer.getGeometries()
+                        .forEach(each -> values.add(String.valueOf(((Map<?, ?>) each.getUserData()).get(attribute))));
+            }
+        }
+        return values;
+    }
+}
