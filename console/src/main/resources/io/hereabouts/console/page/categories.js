@@ -10,7 +10,10 @@ export const categories = new Map();
 
 export const isWithin = (name, parent) => name === parent || name.startsWith(`${parent}/`);
 const parentOf = (name) => name.slice(0, Math.max(0, name.lastIndexOf('/')));
-export const childrenOf = (parent) => [...categories.keys()].filter((name) => parentOf(name) === parent).sort();
+
+/** The sorted subcategories by parent. The parent of a top-level category is the empty string. */
+const children = new Map();
+export const childrenOf = (parent) => children.get(parent) ?? [];
 
 /** Takes the counts `[{name, count}]` of `api/world`. */
 export function setCategories(counts) {
@@ -18,6 +21,11 @@ export function setCategories(counts) {
     for (const category of counts) {
         for (let name = category.name; name; name = parentOf(name))
             categories.set(name, (categories.get(name) ?? 0) + category.count);
+    }
+    children.clear();
+    for (const name of [...categories.keys()].sort()) {
+        if (!children.has(parentOf(name))) children.set(parentOf(name), []);
+        children.get(parentOf(name)).push(name);
     }
 }
 

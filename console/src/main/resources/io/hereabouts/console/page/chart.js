@@ -2,10 +2,10 @@
 
 import { h, number } from './dom.js';
 import { colour, scheme } from './styles.js';
+import { CLOCK } from './time.js';
 import uPlot from './uplot/uplot.js';
 
 const HEIGHT = 110;
-const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 
 /** The one chart of the page; the card shows it. */
 export const chart = h('div.chart', { role: 'img' });
@@ -29,7 +29,7 @@ const plot = new uPlot(
         // uPlot would widen the range of a single sample to years
         scales: { x: { range: (_, min, max) => [Math.min(min, max - 10_000), max] } },
         axes: [
-            axis({ size: 20, space: 70, values: (_, ticks) => ticks.map(TIME.format) }),
+            axis({ size: 20, space: 70, values: (_, ticks) => ticks.map(CLOCK.format) }),
             axis({ size: 44, space: 24, values: (_, ticks) => ticks.map(number) }),
         ],
         series: [{}, { stroke: () => colour('accent'), width: 2, points: { size: 4, fill: () => colour('accent') } }],

@@ -3,7 +3,8 @@
 import { h } from './dom.js';
 import { age, clock } from './time.js';
 
-const TONES = { enter: 'good', resumed: 'good', exit: 'warn', silent: 'bad' };
+/** A publisher can choose the name of an event, so this table has no prototype with names such as `constructor`. */
+const TONES = { __proto__: null, enter: 'good', resumed: 'good', exit: 'warn', silent: 'bad' };
 
 /** The text begins with the event, and may go on with the name of a subscription. */
 export const eventBadge = (text) => h(`span.badge.${TONES[text.split(' ')[0]] ?? 'plain'}`, text.slice(0, 24));

@@ -6,11 +6,15 @@ import { now } from './time.js';
 const MAX_ENTITIES = 20_000;
 const MAX_TOPICS = 16;
 
-/** Each topic name keeps its share of these samples, but at least 10 and at most 600. */
-const MAX_SAMPLES = 200_000;
+/** The most values in all samples together. Beyond that, the entities that changed longest ago are forgotten. */
+const MAX_VALUES = 1_000_000;
 
 /** By entity id, in the order of their last changes. */
 const entities = new Map();
+let storedValues = 0;
+
+const valuesIn = (topics) =>
+    [...topics.values()].reduce((sum, { fields, samples }) => sum + fields.length * samples.length, 0);
 
 /** The fields of a JSON value, as pairs of a path such as `engine.temperature` and a value. */
 function flatten(value, path) {
@@ -44,21 +48,29 @@ const numbersOf = (fields) =>
 export function record(id, payloads, lastHeard) {
     const topics = entities.get(id) ?? new Map();
     const heard = lastHeard ? Date.parse(lastHeard) : now();
+    storedValues -= valuesIn(topics);
     for (const payload of payloads) {
         const last = topics.get(payload.topic);
         const time = Date.parse(payload.time);
         if (last && time <= last.time && (lastHeard ? heard <= last.heard : time < last.time)) continue;
         const fields = fieldsOf(payload);
         const numbers = numbersOf(fields);
-        const kept = Math.min(600, Math.max(10, Math.floor(MAX_SAMPLES / entities.size)));
+        // Half of MAX_VALUES is shared out, which leaves the rest to entities that are new or have stopped publishing.
+        const share = MAX_VALUES / 2 / (entities.size * topics.size * fields.length);
+        const kept = Math.min(600, Math.max(10, Math.floor(share)));
         const earlier = last?.samples.filter((sample) => sample.time < time).slice(-kept) ?? [];
         topics.delete(payload.topic);
         topics.set(payload.topic, { time, heard, fields, numbers, samples: [...earlier, { time, numbers }] });
         entities.delete(id);
         entities.set(id, topics);
     }
-    if (topics.size > MAX_TOPICS) topics.delete(topics.keys().next().value);
-    if (entities.size > MAX_ENTITIES) entities.delete(entities.keys().next().value);
+    while (topics.size > MAX_TOPICS) topics.delete(topics.keys().next().value);
+    storedValues += valuesIn(topics);
+    while (entities.size > MAX_ENTITIES || storedValues > MAX_VALUES) {
+        const [[oldest, itsTopics]] = entities;
+        storedValues -= valuesIn(itsTopics);
+        entities.delete(oldest);
+    }
 }
 
 /** By topic name, the readings `{time, fields, numbers, samples}` of an entity. */

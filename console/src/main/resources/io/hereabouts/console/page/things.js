@@ -100,7 +100,9 @@ export function repaint() {
         );
     if ($('field').value !== state.field) $('field').value = state.field;
     const all = shown();
-    all.forEach((thing) => (thing.value = thing.count > 1 ? undefined : numberOf(thing.id, state.field)));
+    all.forEach(
+        (thing) => (thing.value = thing.count > 1 || !state.field ? undefined : numberOf(thing.id, state.field)),
+    );
     const values = all.map(({ value }) => value).filter(Number.isFinite);
     range = values.length ? [Math.min(...values), Math.max(...values)] : null;
     $('legend').hidden = !range;

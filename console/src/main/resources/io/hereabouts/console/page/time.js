@@ -1,6 +1,6 @@
 // Times and ages. Ages count by the console's clock, because the clock of the user's device may be wrong.
 
-const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+export const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 const UNITS = Object.entries({ y: 31_557_600, d: 86_400, h: 3_600, min: 60, s: 1 });
 
@@ -17,6 +17,8 @@ export const now = () => Date.now() + skew;
 /** The time of day, with the date unless that is today. */
 export function clock(time) {
     const date = new Date(time);
+    // Intl would throw, and one bad time would then hide a whole list.
+    if (Number.isNaN(date.getTime())) return 'an unknown time';
     return (date.toDateString() === new Date(now()).toDateString() ? CLOCK : DATE).format(date);
 }
 

@@ -25,6 +25,9 @@ const FEW = 20;
 const PAGE = 12;
 const MAX_FOUND = 1000;
 
+/** An import can make a category of each row, and the page would stand still while it lists them all. */
+const MAX_BRANCHES = 500;
+
 const toggled = new Set();
 let world;
 
@@ -50,8 +53,13 @@ async function showFirstView() {
     if (clusters.length && isWanted()) fitDegrees(clusters[0].core);
 }
 
+function branches(parent) {
+    const names = childrenOf(parent);
+    const more = names.length - MAX_BRANCHES;
+    return [names.slice(0, MAX_BRANCHES).map(branch), more > 0 && h('p.hint', `${number(more)} more are not listed.`)];
+}
+
 function branch(name) {
-    const children = childrenOf(name);
     const expanded = toggled.has(name) === categories.size > FEW;
     const checked = !hidden().some((each) => isWithin(name, each));
     const indeterminate = checked && hidden().some((each) => isWithin(each, name));
@@ -71,7 +79,7 @@ function branch(name) {
             }),
             h('i.swatch', { colour: categoryColour(name) }),
             name.split('/').pop(),
-            children.length > 0 &&
+            childrenOf(name).length > 0 &&
                 h(
                     'button.quiet',
                     { ariaLabel: `Subcategories of ${name}`, ariaExpanded: expanded, onclick: expand },
@@ -88,7 +96,7 @@ function branch(name) {
             ),
             h('span.hint', number(categories.get(name))),
         ),
-        expanded && h('div.branch', children.map(branch)),
+        expanded && h('div.branch', branches(name)),
     ];
 }
 
@@ -102,7 +110,7 @@ function render() {
     fill(
         $('categories'),
         world.entities
-            ? childrenOf('').map(branch)
+            ? branches('')
             : h(
                   'p.empty',
                   'The world is empty. Drop a CSV, GeoJSON or OpenStreetMap file on this page, or run ',
