@@ -7,6 +7,7 @@ import { h, number, patch } from './dom.js';
 import { eventRow } from './events.js';
 import { readingsOf, record } from './readings.js';
 import { state } from './state.js';
+import { things } from './things.js';
 import { age, clock, moment } from './time.js';
 
 const MAX_INSIDE = 50;
@@ -127,7 +128,8 @@ export function activity(id, site, open) {
                 mayRead ? get('events', { entity: id, limit: MAX_EVENTS }) : null,
             ]);
             const other = ({ entity, geofence }) => (entity === id ? (geofence ?? id) : entity);
-            patch(top, status(latest, open));
+            const isUnknown = !site && !latest && readingsOf(id).size === 0 && !things[state.view]?.has(id);
+            patch(top, isUnknown ? h('p.hint', 'Nothing is known about this entity.') : status(latest, open));
             patch(
                 bottom,
                 occupants(site, inside, open),

@@ -31,6 +31,8 @@ export const get = (path, query, signal) =>
     send('GET', query ? `${path}?${new URLSearchParams(query)}` : path, undefined, signal);
 export const post = (path, body, signal) => send('POST', path, body, signal);
 
+export const entityPath = (id) => `entities/${encodeURIComponent(id)}`;
+
 /** The lines of a stream of newline-delimited JSON. */
 export async function* stream(path, body, signal) {
     const reader = (await request('POST', path, body, signal)).body.pipeThrough(new TextDecoderStream()).getReader();

@@ -1,6 +1,6 @@
 // The view Build: a form that edits the subscription in the state, and what that selects, on the map.
 
-import { get, latest, post, session } from './api.js';
+import { entityPath, get, latest, post, session } from './api.js';
 import { suggestCategories } from './categories.js';
 import { choose } from './choices.js';
 import { $, closer, count, fill, h, number } from './dom.js';
@@ -79,7 +79,7 @@ function entitySearch(ariaLabel, edit) {
     };
     const chosen = (id) => {
         change(edit)(id);
-        get(`entities/${encodeURIComponent(id)}`).then(reveal, report);
+        get(entityPath(id)).then(reveal, report);
     };
     const placeholder = 'Search for an entity…';
     return session.permissions.readWorld && picker({ ariaLabel, placeholder, suggest: suggestEntities, chosen });

@@ -1,7 +1,7 @@
 // Draws a new entity or edits an existing one: the form in the view World, saving and deleting. The map dispatches
 // `edit` when the form opens, and `saved` with the `entity`, or with none after a deletion.
 
-import { request, session } from './api.js';
+import { entityPath, request, session } from './api.js';
 import { categories, fold, suggestCategories } from './categories.js';
 import { $, closer, count, fill, h, parseForeign } from './dom.js';
 import { fit, map } from './map.js';
@@ -22,7 +22,6 @@ let draft = null;
 /** The next new entity starts with the category of the last, because sites are often drawn one after the other. */
 let lastCategory = '';
 
-const pathOf = (id) => `entities/${encodeURIComponent(id)}`;
 const field = (name) => form.elements.namedItem(name);
 const button = (selector, label, onclick) => h(selector, { type: 'button', onclick }, label);
 const remover = (what, onclick) => Object.assign(closer(`Remove ${what}`, onclick), { type: 'button' });
@@ -243,8 +242,8 @@ async function open({ type, stored, etag }) {
 }
 
 /** Opens the form for an existing entity, in the view World. Rejects if the entity cannot be read. */
-export async function editEntity(id) {
-    const response = await request('GET', pathOf(id));
+async function editEntity(id) {
+    const response = await request('GET', entityPath(id));
     await open({ stored: parseForeign(await response.text()), etag: response.headers.get('ETag') });
 }
 
@@ -282,9 +281,9 @@ function write(overwrite) {
     const body = { ...attributes(), ...(shape.isChanged() && { geometry: shape.geometry() }) };
     const id = stored?.id ?? field('id').value.trim();
     if (/^\.{0,2}$/.test(id)) throw new Error('Give the entity an id, such as depot/north.');
-    if (stored && !overwrite) return request('PATCH', pathOf(id), body, null, { 'If-Match': etag });
+    if (stored && !overwrite) return request('PATCH', entityPath(id), body, null, { 'If-Match': etag });
     const whole = { type: 'Feature', geometry: stored?.geometry, ...body };
-    return request('PUT', pathOf(id), whole, null, overwrite ? {} : { 'If-None-Match': '*' });
+    return request('PUT', entityPath(id), whole, null, overwrite ? {} : { 'If-None-Match': '*' });
 }
 
 function explain(error) {
@@ -333,7 +332,7 @@ async function remove() {
     const { id, name } = draft.stored;
     const consequence = 'It leaves all neighborhoods and geofence collections at once. This cannot be undone.';
     if (!(await confirmed(`Delete ${name ? `${name} (${id})` : id}?`, consequence, 'Delete'))) return;
-    const task = async () => void (await request('DELETE', pathOf(id)));
+    const task = async () => void (await request('DELETE', entityPath(id)));
     submit('Deleting…', task, (error) => report(error.message));
 }
 

@@ -1,21 +1,25 @@
 // The card: the entity or the place that the user has chosen. The URL names the entity, so Back closes its card.
 
 import { activity, stateOf } from './activity.js';
-import { get, latest, poll, session } from './api.js';
+import { entityPath, get, latest, poll, session } from './api.js';
 import { choices } from './choices.js';
 import { $, closer, fill, h, pairs } from './dom.js';
 import { editButton } from './drawing.js';
 import { entitiesAt, fit, geoJson, lonLat, map, overlay } from './map.js';
-import { publisher } from './publisher.js';
+import { movePublisher, publisher } from './publisher.js';
 import { state, update, watch } from './state.js';
 import { MOVE_MILLIS, thingAt, things } from './things.js';
 
 const highlight = overlay(2);
 
-/** The card of an entity `{id, refresh, follow}` while one is open. */
+/** The card of an entity `{id, entity, element, refresh, follow}` while one is open. */
 let card = null;
 
+/** The element that had the focus before the card opened, such as a row of the list. */
+let opener = null;
+
 function open(title, ...content) {
+    if (!$('inspector').contains(document.activeElement)) opener = document.activeElement;
     fill($('inspector'), h('div.row', h('h2', title), closer('Close', close)), content);
     $('inspector').focus({ preventScroll: true });
     // on a phone, the card is the first thing below the map
@@ -23,7 +27,9 @@ function open(title, ...content) {
 }
 
 function clear() {
-    if ($('inspector').contains(document.activeElement)) $('map').focus({ preventScroll: true });
+    // The map gets the focus if the opener has been removed or hidden meanwhile.
+    for (const next of [opener, $('map')])
+        if ($('inspector').contains(document.activeElement)) next?.focus({ preventScroll: true });
     card = null;
     show(null);
     fill($('inspector'));
@@ -38,7 +44,7 @@ function close() {
 /** The Feature of an entity in the world model, or null. A vehicle need not be there; its state then has no category. */
 async function entityOf(id, known, signal) {
     if (!id || !session.permissions.readWorld || known?.properties.categories.length === 0) return null;
-    return get(`entities/${encodeURIComponent(id)}`, null, signal).catch((error) => {
+    return get(entityPath(id), null, signal).catch((error) => {
         if (error.status === 404) return null;
         throw error;
     });
@@ -82,7 +88,7 @@ async function render(signal, { id, at, zoom, entities = [] }) {
     mark(fix ? null : geometry);
     if (zoom && geometry) reveal(geometry);
     card = id
-        ? { id, follow: followButton(), ...activity(id, entity, (other) => inspect({ id: other, zoom: true })) }
+        ? { id, entity, follow: followButton(), ...activity(id, entity, (other) => inspect({ id: other, zoom: true })) }
         : null;
     const name = entity?.name;
     const others = [
@@ -98,7 +104,6 @@ async function render(signal, { id, at, zoom, entities = [] }) {
         ),
         h('div.chips', card?.follow, entity && editButton(id)),
         card?.element,
-        id && !entity && !known && state.view !== 'live' && h('p.hint', 'Nothing is known about this entity.'),
         pairs(Object.entries(entity?.properties ?? {})),
         publisher(id, fix ? lonLat(fix) : entity?.geometry ? null : at),
         others.length > 0 &&
@@ -114,24 +119,28 @@ async function render(signal, { id, at, zoom, entities = [] }) {
 /** The entity id that `show` was last asked for. */
 let requested = '';
 
+/** Runs a task that leads to a card, and cancels the previous one, so that the user's last choice wins. */
 const load = latest(
     0,
-    async (signal, chosen) => chosen && render(signal, chosen),
+    async (signal, task) => task(signal),
     (error) => open('Cannot show it', h('p.error', error.message)),
 );
 
 /** Loads a card. Null only cancels the loading of the previous one. */
 function show(chosen) {
     requested = chosen?.id ?? '';
-    load(chosen);
+    load((signal) => chosen && render(signal, chosen));
 }
 
 /** Shows the entity `id`, or else the place `at`, and the other `entities` there. With `zoom`, the map goes there. */
 export function inspect(chosen) {
-    const isNew = state.entity !== (chosen.id ?? '');
     show(chosen);
-    if (isNew) update({ entity: requested });
+    update({ entity: requested });
 }
+
+/** A result of a search, which opens the card of the entity and moves the map there. */
+export const searchResult = (id, name, hint) =>
+    h('button.item.named', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
 
 const refresh = poll(MOVE_MILLIS, async () => {
     const refreshed = card;
@@ -139,8 +148,8 @@ const refresh = poll(MOVE_MILLIS, async () => {
     const fix = fixOf(card.id, await card.refresh());
     if (card !== refreshed || !fix) return;
     card.follow.hidden = false;
-    if (!things[state.view]?.has(card.id)) mark(new ol.geom.Point(fix));
-    else mark(null);
+    movePublisher($('inspector'), lonLat(fix));
+    mark(things[state.view]?.has(card.id) ? null : new ol.geom.Point(fix));
     if (card.follow.ariaPressed === 'true')
         map.getView().animate({ center: fix, duration: MOVE_MILLIS, easing: ol.easing.linear });
 });
@@ -149,22 +158,27 @@ map.on('pointerdrag', () => {
     if (card) card.follow.ariaPressed = false;
 });
 
-// Vehicles and the place itself can be inspected while the world model is unavailable.
-const inspectAt = latest(
-    0,
-    async (signal, pixel, at, thing) => {
-        const entities = await entitiesAt(pixel, signal).catch(() => []);
-        if (!signal.aborted) inspect({ id: thing?.id ?? entities[0]?.id, at, entities });
-    },
-    reportError,
-);
+async function inspectAt(signal, pixel, at, thing) {
+    // Vehicles and the place itself can be inspected while the world model is unavailable.
+    const entities = await entitiesAt(pixel, signal).catch(() => []);
+    if (!signal.aborted) inspect({ id: thing?.id ?? entities[0]?.id, at, entities });
+}
+
+// An import or another user may have changed or deleted the entity of the open card.
+map.on('world', async () => {
+    const checked = card;
+    if (!checked?.entity) return;
+    const entity = await entityOf(checked.id).catch(() => checked.entity);
+    const isOpen = card === checked && requested === card.id && card.element.isConnected;
+    if (isOpen && JSON.stringify(entity) !== JSON.stringify(checked.entity)) show({ id: checked.id });
+});
 
 map.on('inspect', ({ pixel, at }) => {
     const thing = thingAt(pixel);
     const view = map.getView();
     const isGroup = thing?.count > 1 && view.getZoom() < 18;
     if (isGroup) view.animate({ center: thing.to, zoom: view.getZoom() + 2, duration: 300 });
-    else inspectAt(pixel, at, thing);
+    else load((signal) => inspectAt(signal, pixel, at, thing));
 });
 map.on('edit', close);
 addEventListener('keydown', ({ key }) => key === 'Escape' && close());

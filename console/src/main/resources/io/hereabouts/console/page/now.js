@@ -4,7 +4,7 @@
 import { get, latest, poll, session } from './api.js';
 import { $, count, fill, h, number, patch } from './dom.js';
 import { eventRow } from './events.js';
-import { inspect } from './inspector.js';
+import { inspect, searchResult } from './inspector.js';
 import { fitDegrees, map } from './map.js';
 import { entityHint } from './picker.js';
 import { fieldsOf, record } from './readings.js';
@@ -152,14 +152,8 @@ const findPlaces = latest(
         const q = $('now-search').value.trim();
         const found =
             q && session.permissions.readWorld ? (await get('entities', { q, limit: 4 }, signal)).entities : [];
-        const row = (each) =>
-            h(
-                'button.item.named',
-                { onclick: () => inspect({ id: each.id, zoom: true }) },
-                each.name ?? each.id,
-                h('span.hint', entityHint(each)),
-            );
-        fill($('now-places'), found.length > 0 && [h('h2', 'Places'), h('div.list', found.map(row))]);
+        const rows = found.map((each) => searchResult(each.id, each.name, entityHint(each)));
+        fill($('now-places'), found.length > 0 && [h('h2', 'Places'), h('div.list', rows)]);
     },
     (error) => fill($('now-places'), h('p.error', error.message)),
 );

@@ -1,10 +1,10 @@
 // The geometry that is being drawn or reshaped, with its buttons on the map. OpenLayers' interactions do the editing.
 
-import { get, latest } from './api.js';
+import { entityPath, get, latest } from './api.js';
 import { $, count, fill, h, number } from './dom.js';
 import { entitiesAt, lonLat, map, use } from './map.js';
 import { state, watch } from './state.js';
-import { colour } from './styles.js';
+import { colour, faded } from './styles.js';
 
 const { Draw, Modify, Snap, Translate } = ol.interaction;
 const { Circle, Fill, Stroke, Style } = ol.style;
@@ -88,7 +88,7 @@ function style(styled) {
     const accent = colour('accent');
     const outline = new Style({
         image: dot(7, accent, colour('surface')),
-        fill: new Fill({ color: [...ol.color.asArray(accent).slice(0, 3), 0.14] }),
+        fill: new Fill({ color: faded(accent, 0.14) }),
         stroke: new Stroke({ color: accent, width: 2.5 }),
     });
     if (geometry.getType().endsWith('Point') || verticesOf(geometry) > MAX_VERTICES) return outline;
@@ -267,7 +267,7 @@ const loadNeighbours = latest(
         const areas = (await entitiesAt(pixel, signal)).filter(({ dimension }) => dimension === 2);
         for (const { id } of areas.filter(({ id }) => !requested.has(id)).slice(0, 5)) {
             requested.add(id);
-            const { geometry } = await get(`entities/${encodeURIComponent(id)}`);
+            const { geometry } = await get(entityPath(id));
             if (editing && geometry.coordinates.flat(Infinity).length <= 2 * MAX_VERTICES)
                 neighbours.addFeature(new ol.Feature(project(geometry)));
         }

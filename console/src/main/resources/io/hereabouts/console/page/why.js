@@ -69,29 +69,39 @@ export async function whyNot(client, publication) {
     );
 }
 
+/** A topic name that the topic filter matches. */
+export const exampleTopic = (topicFilter) => topicFilter.replace(/^\$share\/[^/]+\//, '').replace(/[+#]/g, 'test');
+
+/** Returns a function that shows a promised answer in the element, unless a later question has been asked by then. */
+export function answerIn(element) {
+    let newest;
+    return async (answer) => {
+        newest = answer;
+        fill(element, h('p.hint', 'Asking the edge…'));
+        const shown = await answer.catch((error) => h('p.error', error.message));
+        if (answer !== newest) return;
+        fill(element, shown);
+        element.scrollIntoView({ block: 'nearest' });
+    };
+}
+
 /** A form that asks about a message to any client. The topic filter, if any, suggests the topic name. */
 export function whyNotForm(client, topicFilter = '') {
     const answer = h('div', { role: 'status' });
     const field = (label, name, properties) => h('label', label, h('input.code', { name, ...properties }));
-    let asked = 0;
-    const onsubmit = async (event) => {
+    const show = answerIn(answer);
+    const onsubmit = (event) => {
         event.preventDefault();
-        const mine = ++asked;
         const publication = Object.fromEntries([...new FormData(event.target)].filter(([, value]) => value !== ''));
-        fill(answer, h('p.hint', 'Checking…'));
-        const shown = await whyNot(client, publication).catch((error) => h('p.error', error.message));
-        if (mine !== asked) return;
-        fill(answer, shown);
-        answer.scrollIntoView({ block: 'nearest' });
+        show(whyNot(client, publication));
     };
-    const topic = topicFilter.replace(/^\$share\/[^/]+\//, '').replace(/[+#]/g, 'test');
     return h(
         'form.stack',
         { onsubmit, ariaLabel: 'Why not?' },
         h('h3', 'Would this client get a message?'),
         h(
             'div.fields',
-            field('Topic name', 'topic', { value: topic, required: true }),
+            field('Topic name', 'topic', { value: exampleTopic(topicFilter), required: true }),
             field('Entity', 'entity'),
             field('Payload', 'payload'),
             field('Location', 'location', { placeholder: 'POINT (lon lat)' }),

@@ -14,7 +14,7 @@ import {
 } from './categories.js';
 import { $, count, fill, h, number } from './dom.js';
 import './drawing.js';
-import { inspect } from './inspector.js';
+import { inspect, searchResult } from './inspector.js';
 import { fitDegrees, isPlaced, map, tiles } from './map.js';
 import { entityHint } from './picker.js';
 import { state, update, watch } from './state.js';
@@ -140,9 +140,6 @@ async function refresh() {
     map.dispatchEvent('world');
 }
 
-const result = (id, name, hint) =>
-    h('button.item.named', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
-
 /** The ids of entities that have published, and that the world model does not have. */
 async function findVehicles(q, signal) {
     if (!session.permissions.readState) return [];
@@ -164,8 +161,8 @@ const search = latest(
         const more = total - entities.length;
         fill(
             $('found'),
-            vehicles.map((id) => result(id, null, 'vehicle')),
-            entities.map((entity) => result(entity.id, entity.name, entityHint(entity))),
+            vehicles.map((id) => searchResult(id, null, 'vehicle')),
+            entities.map((entity) => searchResult(entity.id, entity.name, entityHint(entity))),
             total + vehicles.length === 0 &&
                 h('p.empty', 'Nothing has that in its id, name, categories or properties.'),
             more > 0 &&
