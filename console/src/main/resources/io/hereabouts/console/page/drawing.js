@@ -232,7 +232,7 @@ async function open({ type, stored, etag }) {
         onchange: renderGeometry,
         // On a touch screen, the keyboard would cover the drawing.
         ondrawn: () => matchMedia('(pointer: coarse)').matches || field('name').focus(),
-        onescape: () => isUnsaved() || close(),
+        onescape: () => form.inert || isUnsaved() || close(),
     });
     render();
     map.updateSize();

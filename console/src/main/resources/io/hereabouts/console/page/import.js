@@ -134,7 +134,7 @@ function importNow() {
             job.isImporting = false;
         }
         job.path = null;
-        if (session.permissions.readWorld) map.dispatchEvent('saved');
+        map.dispatchEvent('saved');
     });
 }
 
@@ -407,6 +407,8 @@ $('workspace').prepend(panel);
 document.body.append(dropHint);
 watch(['view'], render);
 addEventListener('pagehide', close);
+// The panel would hide the form that edits an entity.
+map.on('edit', () => void (current?.isImporting || close()));
 
 $('import-choose').hidden = !session.permissions.writeWorld;
 $('import-choose').onclick = () => $('import-file').click();

@@ -1,6 +1,6 @@
-// The view Live: one subscription, its messages and its events. The server thins them out.
+// The view Live: one subscription, its messages and its events. At high rates, the server sends only a sample.
 
-import { latest, stream } from './api.js';
+import { latest, poll, stream } from './api.js';
 import { $, count, figures, fill, h, pairs } from './dom.js';
 import { eventBadge } from './events.js';
 import { fit } from './map.js';
@@ -17,8 +17,10 @@ const RETRY_MILLIS = 3000;
 /** The client id of the subscription at the edge; null without one. */
 export let liveClient = null;
 
-/** Newest first. While paused, the list shows those of that moment. */
+/** The recent messages, the newest first. */
 let messages = [];
+
+/** While the list is paused, the messages that it had at that moment; otherwise null. */
 let paused = null;
 let events = [];
 let samples = [];
@@ -158,6 +160,7 @@ const connect = latest(
     100,
     async (signal) => {
         liveClient = null;
+        fill($('live-figures'));
         fill($('live-status'), state.live !== '' && 'Subscribing…');
         if (!state.live) return;
         const wanted = {
@@ -177,6 +180,7 @@ const connect = latest(
     (error) => {
         const isRefused = error.status < 500;
         liveClient = null;
+        fill($('live-figures'));
         fill($('live-error'), error.message);
         fill($('live-status'), !isRefused && 'Trying again…');
         if (isRefused) update({ live: '' });
@@ -230,4 +234,6 @@ watch(['live', 'topic', 'qos', 'json', 'location'], () => {
     renderButton();
     connect();
 });
+// The labels show ages, which go on counting when no more messages arrive.
+poll(1000, () => state.view === 'live' && !liveClient && repaint());
 renderMessages();

@@ -18,15 +18,23 @@ const MAX_LISTED = 1000;
 /** A lag of up to this many records, or of five for each entity, is normal and gets no warning. */
 const MAX_LAG = 1000;
 
+/** A request can hang without failing, as when a phone changes its network. */
+const TIMEOUT_MILLIS = 20_000;
+
 let limit = PAGE;
+
+/** The last answers of the server. They stay on the page while it does not answer, and their ages go on counting. */
+let overview = null;
+let recent = null;
 
 /**
  * The map shows the place with the most entities, and does so again whenever their number has doubled, as when a replay
  * begins. That ends when a link or the user has chosen a place.
  */
 let mayFit = !state.map && !state.entity;
+
+/** The number of entities when the map was last fitted to them. */
 let fitted = 0;
-let total = 1;
 
 /** The time of an entity is that of its newest fix or payload, which a replay can date years back. */
 function timeOf({ fixTime, payloads, lastHeard }) {
@@ -69,17 +77,19 @@ const nothingYet = () =>
         session.permissions.writeWorld && h('p', 'To add your own places, drop a CSV or GeoJSON file on this page.'),
     );
 
-function renderList({ entities, silent, matches, list, behind, warnings }) {
+function warningOf({ entities, behind, warnings }) {
+    const isLagging = behind.records > Math.max(MAX_LAG, 5 * entities);
+    const all = [...warnings, ...(isLagging ? [`the state is ${number(behind.records)} records behind`] : [])];
+    return all.length > 0 && all.join('; ');
+}
+
+function renderList({ entities, silent, matches, list }) {
     const more = () => {
         limit += PAGE;
         refresh();
     };
     patch($('now-count'), matches < entities && `${number(matches)} of `, count(entities, 'entity', 'entities'));
     patch($('now-silent-count'), `Only silent (${number(silent)})`);
-    const lag =
-        behind.records > Math.max(MAX_LAG, 5 * entities) && `the state is ${number(behind.records)} records behind`;
-    const notice = [...warnings, lag].filter(Boolean).join('; ');
-    if ($('now-warning').textContent !== notice) $('now-warning').textContent = notice;
     patch(
         $('now-list'),
         list.map(row),
@@ -100,12 +110,15 @@ function renderMarkers(markers) {
         const time = timeOf(properties);
         place(things.now, { id, position: geometry.coordinates, time, name, count, isVehicle, isSilent });
     }
-    repaint();
 }
 
+/** True while the user may be about to press an event. On a touch screen, `:hover` would stay after a tap. */
+const isAimingAtEvent = () =>
+    $('now-events').querySelector(
+        matchMedia('(hover: hover)').matches ? 'button:hover, :focus-visible' : ':focus-visible',
+    );
+
 function renderEvents({ events, warnings }) {
-    // a row must not move away while the user is about to click it
-    if ($('now-events').querySelector('button:hover, button:focus-visible')) return;
     const hint = $('now-search').value
         ? 'No recent event matches the search.'
         : 'None yet. Geofence collections and silence rules in the tracker file cause events.';
@@ -117,32 +130,37 @@ function renderEvents({ events, warnings }) {
     );
 }
 
-async function load() {
+async function load(signal) {
     const q = $('now-search').value.trim();
     const query = { q, limit, silent: $('now-silent').checked };
-    if (mayFit && total > 2 * fitted) {
-        const { densest, entities } = await get('overview', { limit: 0 });
+    if (mayFit && (overview?.entities ?? 1) > 2 * fitted) {
+        const { densest, entities } = await get('overview', { limit: 0 }, signal);
         if (densest && mayFit) fitDegrees(densest);
         if (densest) fitted = entities;
     }
-    const [overview, events] = await Promise.all([
-        get('overview', { ...query, bbox: viewport() }),
-        get('events', { q, limit: 30 }),
+    const answers = await Promise.all([
+        get('overview', { ...query, bbox: viewport() }, signal),
+        get('events', { q, limit: 30 }, signal),
     ]);
+    overview = answers[0];
+    // A row must not move away while the user is about to press it.
+    if (!recent || !isAimingAtEvent()) recent = answers[1];
     for (const { id, properties } of [...overview.markers, ...overview.list])
         record(id, properties.payloads ?? [], properties.lastHeard);
-    total = overview.entities;
-    renderList(overview);
     renderMarkers(overview.markers);
-    renderEvents(events);
 }
 
 const refresh = poll(MOVE_MILLIS, async () => {
     if (state.view !== 'now' || !session.permissions.readState) return;
-    await load().catch((error) => {
-        fill($('now-warning'), `This list and the map are not up to date. ${error.message}`);
-        repaint();
-    });
+    const warning = await load(AbortSignal.timeout(TIMEOUT_MILLIS)).then(
+        () => warningOf(overview),
+        (error) => `This list and the map are not up to date. ${error.message}`,
+    );
+    patch($('now-warning'), warning);
+    if (!overview) return;
+    renderList(overview);
+    renderEvents(recent);
+    repaint();
 });
 
 /** The search also offers places from the world model, such as a district or a stop. */

@@ -1,7 +1,7 @@
 // The view Operations: edges, routers and clients.
 
 import { get, latest, poll, send, session } from './api.js';
-import { $, closer, figures, fill, h, number, pairs } from './dom.js';
+import { $, closer, figures, fill, h, number, pairs, patch } from './dom.js';
 import { state, watch } from './state.js';
 import { clock } from './time.js';
 import { whyNotForm } from './why.js';
@@ -114,7 +114,7 @@ async function refreshCluster() {
     const [cluster, group] = await Promise.allSettled([get('edges'), get('routers')]);
     const failure = cluster.reason ?? group.reason;
     const edges = cluster.value?.edges ?? [];
-    fill($('operations-error'), failure && `${failure.message} Trying again; what is shown may be old.`);
+    patch($('operations-error'), failure && `${failure.message} Trying again; what is shown may be old.`);
     if (cluster.value) renderEdges(cluster.value);
     if (group.value) renderRouters(group.value);
     fill(
@@ -307,8 +307,9 @@ if (session.permissions.administer) {
     $('client-search').oninput = () => turnTo(0);
     $('previous').onclick = () => turnTo(offset - PAGE);
     $('next').onclick = () => turnTo(offset + PAGE);
-    watch(['view'], refresh);
-    setTimeout(() => poll(2000, refresh), 2000);
+    watch(['view'], poll(2000, refresh));
+    // Back can leave this view while the dialog is open.
+    watch(['view'], () => $('dialog').close());
 } else {
     fill($('operations'), h('p.empty', 'To see edges and clients, ask for the permission administer.'));
 }

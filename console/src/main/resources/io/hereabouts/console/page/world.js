@@ -12,7 +12,7 @@ import {
     show,
     showOnly,
 } from './categories.js';
-import { $, count, fill, h, number } from './dom.js';
+import { $, count, fill, h, number, patch } from './dom.js';
 import './drawing.js';
 import { inspect, searchResult } from './inspector.js';
 import { fitDegrees, isPlaced, map, tiles } from './map.js';
@@ -121,13 +121,13 @@ function render() {
 }
 
 /** Loads the summary of the world. The map dispatches `world` when that has changed. */
-async function refresh() {
+async function load() {
     const before = world;
     try {
         world = await get('world');
     } catch (error) {
         world = null;
-        return fill($('map-notice'), `${error.message} Trying again…`);
+        return patch($('map-notice'), `${error.message} Trying again…`);
     }
     fill($('map-notice'));
     showFirstView().catch(notify);
@@ -182,12 +182,13 @@ $('show-all').onclick = () => {
     $('categories').querySelector('input')?.focus();
 };
 
-map.on('saved', ({ entity }) => {
-    if (entity?.categories.every((name) => hidden().some((each) => isWithin(name, each))))
+/** Opens the card of an entity that the user has saved, and shows its category if the map hides the entity. */
+function showSaved({ entity }) {
+    if (!entity) return;
+    if (entity.categories.every((name) => hidden().some((each) => isWithin(name, each))))
         show(entity.categories[0], true);
-    if (entity) inspect({ id: entity.id });
-    refresh();
-});
+    inspect({ id: entity.id });
+}
 
 if (session.permissions.readWorld) {
     const title = 'Show the whole world';
@@ -202,7 +203,9 @@ if (session.permissions.readWorld) {
     watch(['hide'], render);
     watch(['view'], () => showFirstView().catch(notify));
     scheme.addEventListener('change', render);
-    poll(3000, refresh);
+    const refresh = poll(3000, load);
+    map.on('saved', refresh);
+    map.on('saved', showSaved);
 } else {
     $('search').disabled = true;
     fill($('categories'), h('p.empty', 'To see the world, ask for the permission read-world. Live works without it.'));
