@@ -44,7 +44,10 @@ export async function* stream(path, body, signal) {
     }
 }
 
-/** A function that runs the task after a delay, and aborts its run before. The task gets the signal first. */
+/**
+ * Returns a function that runs `task(signal, ...values)` after a delay. Each call aborts the previous signal.
+ * `failed` gets the error of a task that was not aborted.
+ */
 export function latest(millis, task, failed) {
     let controller;
     return (...values) => {

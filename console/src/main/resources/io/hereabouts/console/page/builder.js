@@ -19,13 +19,13 @@ const EVENTS = ['enter', 'exit', 'inside', 'dwell', 'cross'];
 const showStages = overlay(1);
 const showGeofence = overlay(1);
 
-/** The controls change this, then call `save` or `change`. */
+/** The subscription that the form shows. The controls change it, and then call `save` or `change`. */
 let draft;
 
-/** Leaves the controls as they are, for typing. */
+/** Stores the draft without rendering the form again, so that the user can go on typing. */
 const save = () => update({ json: JSON.stringify(draft) });
 
-/** A handler that makes the edit, and the form anew. */
+/** Returns an event handler that applies the edit, stores the draft and renders the form again. */
 const change = (edit) => (value) => {
     edit(value);
     // A stage that has lost its last reference has nothing to compare with.

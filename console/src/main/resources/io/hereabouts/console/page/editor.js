@@ -8,7 +8,7 @@ const COLUMNS = 40;
 
 let typed = null;
 
-/** Indented, with what is short on one line. */
+/** Writes indented JSON. A short array or object stays on one line. */
 function format(value, indent = '') {
     if (typeof value !== 'object' || value === null) return JSON.stringify(value);
     const [open, close] = Array.isArray(value) ? '[]' : '{}';
@@ -21,7 +21,7 @@ function format(value, indent = '') {
         : `${open}\n${indent} ${items.join(`,\n${indent} `)}\n${indent}${close}`;
 }
 
-/** Each with its JSON path. */
+/** Splits JSON text into tokens, each with its JSON path. */
 function tokens(json) {
     const steps = [];
     return [...json.matchAll(TOKEN)].map(({ 0: text, index }) => {
@@ -36,7 +36,7 @@ function tokens(json) {
     });
 }
 
-/** Of the paths, the longest that is this one or holds it. */
+/** Returns the longest of the JSON `paths` that equals `path` or is one of its parents. */
 export const nearest = (path, paths) =>
     paths
         .filter((each) => path.startsWith(each) && /^($|[.[])/.test(path.slice(each.length)))

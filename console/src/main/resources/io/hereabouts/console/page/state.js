@@ -78,7 +78,7 @@ export function subscription() {
     }
 }
 
-/** The same as they are sent. */
+/** The user properties of the subscription as a SUBSCRIBE has them: every value is a string. */
 export const userProperties = () =>
     Object.fromEntries(
         Object.entries(subscription()).map(([name, value]) => [

@@ -29,7 +29,7 @@ const dot = (color, radius, width) =>
         declutterMode: 'none',
     });
 
-/** What stands out. A feature has the name of its `colour`, and may be `dashed` or `pale`. */
+/** Styles what is highlighted above the base map. A feature has the name of its `colour`, and may be `dashed` or `pale`. */
 export function overlayStyle(feature) {
     const { colour: name = 'accent', dashed, pale } = feature.getProperties();
     const shape = dimension(feature);

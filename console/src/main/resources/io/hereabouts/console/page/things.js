@@ -1,5 +1,5 @@
-// Draws what has published: sensors light up, vehicles move and leave trails. It paints a canvas of its own, since a
-// vector layer would index and style thousands of features anew for each frame.
+// Draws the markers of "things": entities that have published, and topic names whose messages have a location. It
+// paints a canvas of its own, since a vector layer would index and style thousands of features anew for each frame.
 
 import { $, fill, h, number } from './dom.js';
 import { map } from './map.js';
@@ -8,7 +8,7 @@ import { state, update, watch } from './state.js';
 import { colour } from './styles.js';
 import { age, now } from './time.js';
 
-/** From low to high, with rising lightness. */
+/** The colours of "Colour by", from the lowest value to the highest. */
 const RAMP = ['#5b3fc4', '#4560d2', '#2a82d0', '#14a0bc', '#1fb799', '#62c765', '#aed03c', '#f2c822'];
 
 export const MOVE_MILLIS = 1000;
