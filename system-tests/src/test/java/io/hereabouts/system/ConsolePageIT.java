@@ -201,7 +201,7 @@ class ConsolePageIT {
         browser.sees("#stage-0 .error:not(:empty)", "zone/9");
         browser.type("#json", "{\"stages\": [{\"references\": [\"zone/1\"], \"categories\": [\"road\"]}]}");
         browser.sees(0.02, -0.005, STAGE_0);
-        assertThat(browser.errors()).allMatch(error -> error.contains("api/resolve"));
+        assertThat(browser.errors()).allMatch(error -> error.contains("status of 422"));
 
         browser.press("#client", "mosquitto_sub");
         assertThat(Command.run(
