@@ -41,7 +41,7 @@ function close() {
     update({ entity: '' });
 }
 
-/** The Feature of an entity in the world model, or null. A vehicle need not be there; its state then has no category. */
+/** The Feature of an entity in the world model, or null. An entity whose state has no category is not there. */
 async function entityOf(id, known, signal) {
     if (!id || !session.permissions.readWorld || known?.properties.categories.length === 0) return null;
     return get(entityPath(id), null, signal).catch((error) => {
