@@ -52,10 +52,14 @@ class OwnCityIT {
 
             importStops(browser, austin.resolve("stops.csv.gz"));
             drawDepot(browser, console);
-            awaitCollectionOf(up, 2_658);
+            // The replay is over in seconds, so the tracker has to know the depot before it begins.
+            awaitAnswer(
+                    URI.create(awaitOutput(up, "health on ([^,]+)") + "/metrics"),
+                    "hereabouts_tracker_geofences\\S* 2658");
             browser.press("nav", "Now");
             replay(positions, awaitOutput(up, "Kafka on ([^,]+)"));
 
+            awaitAnswer(console.resolve("api/overview?limit=0"), "\"entities\":" + buses.size() + ",.*\"records\":0");
             browser.sees("#now-count", buses.size() + " entities");
             browser.type("#now-search", "enter north-yard");
             browser.sees("#now-events", "enter", "bus/", "North Yard");
@@ -112,13 +116,10 @@ class OwnCityIT {
                 .start();
     }
 
-    /** The replay is over in seconds, so the tracker has to know the depot before it begins. */
-    private static void awaitCollectionOf(ChildProcess up, int geofences) {
-        URI metrics = URI.create(awaitOutput(up, "health on ([^,]+)") + "/metrics");
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-            try (var in = metrics.toURL().openStream()) {
-                assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
-                        .containsPattern("hereabouts_tracker_geofences\\S* " + geofences);
+    private static void awaitAnswer(URI url, String pattern) {
+        await().pollInterval(Duration.ofMillis(500)).atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
+            try (var in = url.toURL().openStream()) {
+                assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8)).containsPattern(pattern);
             }
         });
     }
