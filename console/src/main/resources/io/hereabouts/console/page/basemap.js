@@ -18,7 +18,7 @@ const REGIONS = ['district', 'boundary', 'place'];
  * - `width` is that of a line in pixels at zoom 16, and `casing` the colour of its border.
  */
 const KINDS = {
-    district: { words: 'zone zones district districts', colour: 'border', text: 'border-text' },
+    district: { words: 'zone district', colour: 'border', text: 'border-text' },
     building: { words: 'building', colour: 'building', from: 13 },
     path: { words: 'path footway cycleway track', colour: 'path', from: 16, width: 1.2, dash: [3, 2], named: 18 },
     service: { words: 'service driveway', colour: 'road', casing: 'casing', from: 16, width: 3, named: 17 },
@@ -48,6 +48,9 @@ const KINDS = {
         width: 0.6,
     },
 };
+
+/** A category that an import takes from a file name, such as `council-districts`, counts by its last word. */
+const DISTRICT = /(^|[-_ ])(zone|district|borough|ward|neighbou?rhood)s?$/i;
 
 /** A category that is not in KINDS is the user's own, such as stops, depots or customers. Those stand out. */
 const SITE = { name: 'site', colour: 'site-2', text: 'site-2', from: 0, width: 3, named: 16 };
@@ -84,7 +87,7 @@ const findKind = (levels) =>
 
 function kindOf(category) {
     return cached(`kind ${category}`, () => {
-        const levels = category.split('/');
+        const levels = category.split('/').map((level) => (DISTRICT.test(level) ? 'district' : level));
         const name = findKind([levels[0]]) && findKind(levels);
         const own = `site-${hash(levels.slice(0, 2).join('')) % SITE_COLOURS}`;
         const kind = name ? { name, ...KINDS[name] } : { ...SITE, colour: own, text: own };

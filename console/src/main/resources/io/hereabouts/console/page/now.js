@@ -51,10 +51,17 @@ function viewport() {
     return box.map((degrees) => degrees.toFixed(6)).join();
 }
 
+/** The first fields of a payload, without those that repeat what the row shows anyway: the id and a time. */
+const summary = (id, payload) =>
+    fieldsOf(payload)
+        .filter(([field, value]) => !(/id$/i.test(field) && id.endsWith(value)) && !/^\d{4}-\d\d-\d\dT/.test(value))
+        .slice(0, 6)
+        .map(([field, value]) => `${field} ${typeof value === 'number' ? +value.toPrecision(7) : value}`)
+        .join(' · ');
+
 function row({ id, properties }) {
     const { name, fixTime, silent, payloads } = properties;
     const time = timeOf(properties);
-    const values = (payloads?.length ? fieldsOf(payloads.at(-1)) : []).slice(0, 6);
     return h(
         'button.item.thing',
         { ariaCurrent: id === state.entity, onclick: () => inspect({ id, zoom: true }) },
@@ -62,7 +69,7 @@ function row({ id, properties }) {
         h(
             'span',
             h('span', h('b', name ?? id), name && h('span.hint', ` ${id}`)),
-            h('span.hint', values.map(([field, value]) => `${field} ${value}`).join(' · ')),
+            h('span.hint', payloads?.length > 0 && summary(id, payloads.at(-1))),
         ),
         silent.length > 0 && h('span.badge.bad', 'silent'),
         h('time.hint', { title: clock(time) }, age(time)),

@@ -15,11 +15,16 @@ export const MOVE_MILLIS = 1000;
 
 const MAX_THINGS = 20_000;
 const MAX_FIELDS = 100;
-const MAX_LABELS = 120;
 const TRAIL = 8;
+
+/** The map has at most one label for so many square pixels. */
+const AREA_PER_LABEL = 20_000;
 
 /** With more in sight, things are drawn smaller and only when they change. */
 const CROWD = 600;
+
+/** The way between two fixes that are further apart in time is unknown, so it gets no trail and no heading. */
+const MAX_GAP_MILLIS = 300_000;
 
 /** A label shows the age of a thing from this age on. */
 const OLD_MILLIS = 60_000;
@@ -78,10 +83,11 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
         count,
     };
     if (before && (east || north || time !== before.time)) {
-        thing.from = between(before, progress(before));
+        const isJump = Math.abs(time - before.time) > MAX_GAP_MILLIS;
+        thing.from = isJump ? to : between(before, progress(before));
         thing.changed = performance.now();
-        thing.trail = [...before.trail.slice(1 - TRAIL), thing.from];
-        if (isVehicle && (east || north)) thing.heading = Math.atan2(-north, east);
+        thing.trail = isJump ? [] : [...before.trail.slice(1 - TRAIL), thing.from];
+        if (isVehicle && (east || north)) thing.heading = isJump ? null : Math.atan2(-north, east);
     }
     all.delete(id);
     all.set(id, thing);
@@ -146,17 +152,19 @@ function paint() {
         .filter((thing) => toPixel(thing.to).every((at, axis) => at > -50 && at < size[axis] + 50))
         .sort((a, b) => rank(a) - rank(b));
     const isCrowded = visible.length > CROWD;
+    // markers shrink as they fill the map
+    const scale = Math.min(1, Math.max(0.55, Math.sqrt((size[0] * size[1]) / visible.length) / 75));
     const markers = visible.map((thing) => {
         const part = isCrowded || calm.matches ? 1 : progress(thing);
         const [x, y] = toPixel(between(thing, part));
         if (part < 1) schedule();
-        paintMarker(thing, x, y, part, isCrowded);
+        paintMarker(thing, x, y, part, isCrowded, scale);
         return { thing, x, y };
     });
     if (state.labels) paintLabels(markers, isCrowded);
 }
 
-function paintMarker(thing, x, y, part, isCrowded) {
+function paintMarker(thing, x, y, part, isCrowded, scale) {
     const { id, count, heading, isSilent, isVehicle } = thing;
     context.fillStyle = context.strokeStyle = colourOf(thing);
     if (id === state.entity) disc(x, y, 18, 0.25);
@@ -171,9 +179,9 @@ function paintMarker(thing, x, y, part, isCrowded) {
     } else if (isCrowded) {
         disc(x, y, 2.5, 1);
     } else {
-        if (heading != null && count === 1) arrow(x, y, heading);
-        else disc(x, y, isVehicle ? 6 : 4.5, 1);
-        Object.assign(context, { strokeStyle: colour('surface'), lineWidth: 1.5, lineJoin: 'round' }).stroke();
+        if (heading != null && count === 1) arrow(x, y, heading, scale);
+        else disc(x, y, (isVehicle ? 6.5 : 4.5) * scale, 1);
+        Object.assign(context, { strokeStyle: colour('surface'), lineWidth: 1.5 * scale, lineJoin: 'round' }).stroke();
     }
 }
 
@@ -211,7 +219,7 @@ function paintLabels(markers, isCrowded) {
         context.fill();
         Object.assign(context, { globalAlpha: 1, fillStyle: colour(thing.isSilent ? 'bad' : 'text') });
         context.fillText(text, left + 5, y + 0.5);
-        if (taken.push(box) === wanted.length + MAX_LABELS) return;
+        if (taken.push(box) >= wanted.length + (frame.size[0] * frame.size[1]) / AREA_PER_LABEL) return;
     }
 }
 
@@ -222,9 +230,9 @@ function trail(points, x, y, lineWidth) {
     context.stroke();
 }
 
-function arrow(x, y, heading) {
+function arrow(x, y, heading, scale) {
     const corner = (angle, length) =>
-        context.lineTo(x + length * Math.cos(heading + angle), y + length * Math.sin(heading + angle));
+        context.lineTo(x + scale * length * Math.cos(heading + angle), y + scale * length * Math.sin(heading + angle));
     context.globalAlpha = 1;
     context.beginPath();
     corner(0, 11);
