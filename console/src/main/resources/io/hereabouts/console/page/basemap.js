@@ -1,6 +1,6 @@
 // How the world model looks. It is the background for vehicles and sensors, so its colours are pale.
 
-import { cached, colour, dimension, faded } from './styles.js';
+import { cached, colour, dimension, faded, scheme } from './styles.js';
 
 const { Circle, Fill, Stroke, Style, Text } = ol.style;
 
@@ -132,8 +132,9 @@ function lineStyles(kind, zoom) {
     const width = Math.max(0.6, kind.width * (kind.casing ? 1.6 : 1.2) ** (Math.min(zoom, 20) - 16));
     const zIndex = level(kind.casing || kind.name === 'site' ? kind.name : 'line');
     if (!kind.casing) return [new Style({ zIndex, stroke: stroke(color, width, kind.dash) })];
-    // A road that is too thin for a casing is drawn in the casing's colour.
-    if (width < 2) return [new Style({ zIndex, stroke: stroke(paint(kind.casing), Math.max(0.6, width * 0.8)) })];
+    // A road that is too thin for a casing gets whichever of its two colours shows on the ground.
+    const thin = scheme.matches ? color : paint(kind.casing);
+    if (width < 2) return [new Style({ zIndex, stroke: stroke(thin, Math.max(0.6, width * 0.8)) })];
     return [
         new Style({ zIndex: level('casing'), stroke: stroke(paint(kind.casing), width + 1.6) }),
         new Style({ zIndex, stroke: stroke(color, width) }),
