@@ -73,7 +73,11 @@ function firstChoice(readings) {
             return { topic, field, hasVaried };
         }),
     );
-    return all.find(({ field }) => field === state.field) ?? all.find(({ hasVaried }) => hasVaried) ?? all[0];
+    return (
+        all.find(({ field }) => field === state.field) ??
+        all.find(({ hasVaried }) => hasVaried) ??
+        all.find(({ field }) => !/id$/i.test(field))
+    );
 }
 
 /**
@@ -115,8 +119,15 @@ export function activity(id, site, open) {
         patch(topics, [...readings.keys()].sort().map(section));
         figure.hidden = !charted;
         if (!charted || !element.contains(chart)) return;
-        patch(caption, `${charted.field} since this page opened`);
-        drawChart(charted.field, readings.get(charted.topic).samples);
+        const { samples } = readings.get(charted.topic);
+        chart.hidden = samples.length < 2;
+        patch(
+            caption,
+            chart.hidden
+                ? `A chart of ${charted.field} begins with its next value.`
+                : `${charted.field} since this page opened`,
+        );
+        drawChart(charted.field, samples);
     }
 
     async function refresh() {

@@ -26,8 +26,6 @@ const plot = new uPlot(
         padding: [8, 20, 0, 0],
         legend: { show: false },
         cursor: { show: false },
-        // uPlot would widen the range of a single sample to years
-        scales: { x: { range: (_, min, max) => [Math.min(min, max - 10_000), max] } },
         axes: [
             axis({ size: 20, space: 70, values: (_, ticks) => ticks.map(CLOCK.format) }),
             axis({ size: 44, space: 24, values: (_, ticks) => ticks.map(number) }),

@@ -58,7 +58,7 @@ function fixOf(id, known) {
 }
 
 function mark(geometry) {
-    highlight(geometry ? [new ol.Feature({ geometry, colour: 'text', dashed: true })] : []);
+    highlight(geometry ? [new ol.Feature({ geometry, colour: 'text', dashed: true, hollow: true })] : []);
 }
 
 /** Moves the map to a geometry. If the map is close enough to tell points apart, a point does not change the zoom. */

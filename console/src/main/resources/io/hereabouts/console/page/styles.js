@@ -29,16 +29,16 @@ const dot = (color, radius, width) =>
         declutterMode: 'none',
     });
 
-/** Styles what is highlighted above the base map. A feature has the name of its `colour`, and may be `dashed` or `pale`. */
+/** Styles a highlight. A feature has the name of its `colour`, and may be `dashed`, `pale` or `hollow`. */
 export function overlayStyle(feature) {
-    const { colour: name = 'accent', dashed, pale } = feature.getProperties();
+    const { colour: name = 'accent', dashed, pale, hollow } = feature.getProperties();
     const shape = dimension(feature);
-    return cached(`overlay ${name} ${dashed} ${pale} ${shape}`, () => {
+    return cached(`overlay ${name} ${dashed} ${pale} ${hollow} ${shape}`, () => {
         const color = faded(colour(name), pale ? 0.55 : 1);
         return new Style({
             zIndex: -shape,
             image: dot(color, 5, 1.5),
-            fill: new Fill({ color: faded(color, dashed ? 0.07 : 0.16) }),
+            fill: new Fill({ color: faded(color, hollow ? 0 : dashed ? 0.07 : 0.16) }),
             stroke: new Stroke({ color, width: shape === 1 ? 3.5 : 2, lineDash: dashed ? [6, 6] : undefined }),
         });
     });

@@ -201,6 +201,7 @@ function labelOf({ id, name, time, value, isSilent, count }) {
 function paintLabels(markers, isCrowded) {
     const least = isCrowded ? 3 : frame.resolution < 2.5 || markers.length <= 30 ? 0 : 1;
     const wanted = markers
+        .filter(({ x, y }) => x > 0 && x < frame.size[0] && y > 9 && y < frame.size[1] - 9)
         .filter(({ thing }) => rank(thing) >= least || (thing.count > 1 && !isCrowded))
         .sort((a, b) => rank(b.thing) - rank(a.thing) || (a.thing.id < b.thing.id ? -1 : 1));
     const taken = wanted.map(({ x, y }) => [x - 5, y - 5, x + 5, y + 5]);
