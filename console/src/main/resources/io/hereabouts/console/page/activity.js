@@ -57,7 +57,7 @@ function status(latest, open) {
 
 function occupants(site, answer, open) {
     const inside = answer?.features.filter(({ id }) => id !== site.id) ?? [];
-    if (!inside.length) return answer && site.geometry?.type.endsWith('Polygon') && h('p.hint', 'Nobody is inside.');
+    if (!inside.length) return answer && site.geometry?.type.endsWith('Polygon') && h('p.hint', 'No vehicle or sensor is inside.');
     const row = ({ id, properties }) => {
         const since = properties.geofences.find(({ geofence }) => geofence === site.id)?.since;
         return h('button.item', { onclick: () => open(id) }, id, since && h('span.hint', `since ${moment(since)}`));
