@@ -63,6 +63,8 @@ class OwnCityIT {
             browser.sees("#now-count", buses.size() + " entities");
             browser.type("#now-search", "enter north-yard");
             browser.sees("#now-events", "enter", "bus/", "North Yard");
+            browser.type("#now-search", "walmart");
+            browser.sees("#now-events", "WALMART");
             browser.type("#now-search", "north yard");
             browser.press("#now-places", "North Yard");
             browser.sees("#inspector", "Inside: ", "since 21 Mar 2017");
@@ -117,11 +119,14 @@ class OwnCityIT {
     }
 
     private static void awaitAnswer(URI url, String pattern) {
-        await().pollInterval(Duration.ofMillis(500)).atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
-            try (var in = url.toURL().openStream()) {
-                assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8)).containsPattern(pattern);
-            }
-        });
+        await().pollInterval(Duration.ofMillis(500))
+                .atMost(Duration.ofMinutes(3))
+                .untilAsserted(() -> {
+                    try (var in = url.toURL().openStream()) {
+                        assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                                .containsPattern(pattern);
+                    }
+                });
     }
 
     private static void replay(Path positions, String kafka) throws InterruptedException {

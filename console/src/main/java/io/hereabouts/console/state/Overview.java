@@ -7,20 +7,24 @@ import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.map.Clusters;
 import io.hereabouts.console.map.MarkerPoint;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.schemas.avro.StatePayload;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request for what the console's first view shows: counts, the beginning of the list of entities, and the markers on
- * the map. The answer takes one scan of the table, and its size is bounded however many entities there are.
+ * the map. The answer scans the table, and its size is bounded however many entities there are.
  *
- * @param search tests the id of an entity, followed by a space and the entity's name if it has one; null
- *     to list all entities, which saves finding the name of each
+ * @param search tests the id and name of an entity, or its payloads; null to list all entities
  * @param onlySilent whether entities that are not silent are left out
  * @param viewport the part of the map to mark; null to get the box of the densest place instead of markers
  * @param limit the most entities in the list
@@ -40,7 +44,13 @@ record Overview(
     private static final Comparator<StateRow> LIST_ORDER = Comparator.<StateRow, Boolean>comparing(row -> !row.hasFix())
             .thenComparing(StateRow::id, Overview::compareWithNumbers);
 
+    /** If no id or name has the search text, a second scan looks for it in the last payloads. */
     ObjectNode answer(StateTable table) {
+        ObjectNode answer = scan(table, this::label);
+        return search == null || answer.path("matches").asInt() > 0 ? answer : scan(table, Overview::payloadText);
+    }
+
+    private ObjectNode scan(StateTable table, Function<StateRow, String> searched) {
         TreeSet<StateRow> listed = new TreeSet<>(LIST_ORDER);
         List<StateRow> visible = new ArrayList<>();
         int entities = 0;
@@ -49,7 +59,7 @@ record Overview(
         for (StateRow row : table.byId().values()) {
             entities++;
             silent += row.silent().isEmpty() ? 0 : 1;
-            if (!matches(row)) {
+            if ((onlySilent && row.silent().isEmpty()) || (search != null && !search.test(searched.apply(row)))) {
                 continue;
             }
             matches++;
@@ -83,15 +93,17 @@ record Overview(
                 .orElse(null);
     }
 
-    private boolean matches(StateRow row) {
-        if (onlySilent && row.silent().isEmpty()) {
-            return false;
-        }
-        if (search == null) {
-            return true;
-        }
+    private String label(StateRow row) {
         String name = name(row);
-        return search.test(name == null ? row.id() : row.id() + " " + name);
+        return name == null ? row.id() : row.id() + " " + name;
+    }
+
+    private static String payloadText(StateRow row) {
+        return row.payloads().read().orElse(List.of()).stream()
+                .map(StatePayload::getPayload)
+                .filter(Objects::nonNull)
+                .map(StandardCharsets.UTF_8::decode)
+                .collect(Collectors.joining(" "));
     }
 
     private @Nullable String name(StateRow row) {

@@ -1,5 +1,7 @@
 package io.hereabouts.console.state;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +33,22 @@ public final class OverviewApi {
     private record Events(List<NamedEvent> events, List<String> warnings) {}
 
     private record NamedEvent(
-            String event, String entity, @Nullable String geofence, @Nullable String geofenceName, String time) {}
+            String event, String entity, @Nullable String geofence, @Nullable String geofenceName, String time) {
+
+        private String searchedText() {
+            return String.join(" ", event, entity, Objects.toString(geofence, ""), Objects.toString(geofenceName, ""));
+        }
+    }
 
     private final LatestState state;
     private final RecentEvents events;
     private final WorldModel world;
+
+    /** Keeps each open page from asking the database for the same geofences every second. */
+    private final Cache<String, Optional<String>> names = Caffeine.newBuilder()
+            .expireAfterWrite(Duration.ofSeconds(10))
+            .maximumSize(20_000)
+            .build();
 
     /** Each overview scans the whole state. This leaves processors to an edge in the same process. */
     private final Shares scans = new Shares("overviews of the state", 4, Duration.ofSeconds(5));
@@ -68,41 +82,61 @@ public final class OverviewApi {
     private Events events(Request request) {
         Predicate<String> search = search(request);
         String id = request.query("entity");
-        List<RecentEvents.Event> found = events.find(
-                event -> (id.isEmpty() || id.equals(event.entity()) || id.equals(event.geofence()))
-                        && search.test(
-                                event.entity() + " " + event.event() + " " + Objects.toString(event.geofence(), "")),
-                request.query("limit", DEFAULT_LIMIT, MAX_LIMIT));
+        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        // A search includes the names of the geofences, so it has to look at more events than it returns.
+        List<RecentEvents.Event> candidates = events.find(
+                event -> id.isEmpty() || id.equals(event.entity()) || id.equals(event.geofence()),
+                request.query("q").isBlank() ? limit : Integer.MAX_VALUE);
         List<String> warnings = new ArrayList<>();
         events.outage().ifPresent(cause -> warnings.add("recent events may be missing: " + cause));
-        Map<String, String> names = new HashMap<>();
         if (request.caller().may(Permission.READ_WORLD)) {
             try {
-                world.entities(geofencesOf(found), geofence -> geofence.properties()
-                        .displayName()
-                        .ifPresent(name -> names.put(geofence.id().value(), name)));
+                return new Events(select(candidates, namesOf(candidates), search, limit), warnings);
             } catch (WorldUnavailableException e) {
                 warnings.add("the names of geofences are missing: " + e.getMessage());
             }
         }
-        return new Events(
-                found.stream()
-                        .map(each -> new NamedEvent(
-                                each.event(), each.entity(), each.geofence(), names.get(each.geofence()), each.time()))
-                        .toList(),
-                warnings);
+        return new Events(select(candidates, Map.of(), search, limit), warnings);
+    }
+
+    private static List<NamedEvent> select(
+            List<RecentEvents.Event> events, Map<String, Optional<String>> names, Predicate<String> search, int limit) {
+        return events.stream()
+                .map(each -> new NamedEvent(
+                        each.event(),
+                        each.entity(),
+                        each.geofence(),
+                        Optional.ofNullable(each.geofence())
+                                .flatMap(id -> names.getOrDefault(id, Optional.empty()))
+                                .orElse(null),
+                        each.time()))
+                .filter(each -> search.test(each.searchedText()))
+                .limit(limit)
+                .toList();
+    }
+
+    /** Returns the display names of the events' geofences by id. */
+    private Map<String, Optional<String>> namesOf(List<RecentEvents.Event> events) throws WorldUnavailableException {
+        List<String> ids = events.stream()
+                .map(RecentEvents.Event::geofence)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        Map<String, Optional<String>> known = new HashMap<>(names.getAllPresent(ids));
+        Map<String, Optional<String>> missing = new HashMap<>();
+        ids.stream().filter(id -> !known.containsKey(id)).forEach(id -> missing.put(id, Optional.empty()));
+        if (!missing.isEmpty()) {
+            world.entities(
+                    missing.keySet().stream().map(EntityId::of).toList(),
+                    entity ->
+                            missing.put(entity.id().value(), entity.properties().displayName()));
+            names.putAll(missing);
+            known.putAll(missing);
+        }
+        return known;
     }
 
     private static Predicate<String> search(Request request) {
         return EntitySearch.matcher(EntitiesApi.searchText(request));
-    }
-
-    private static List<EntityId> geofencesOf(List<RecentEvents.Event> events) {
-        return events.stream()
-                .map(RecentEvents.Event::geofence)
-                .filter(Objects::nonNull)
-                .distinct()
-                .map(EntityId::of)
-                .toList();
     }
 }

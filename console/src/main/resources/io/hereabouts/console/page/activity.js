@@ -23,17 +23,19 @@ export async function stateOf(id) {
 }
 
 /**
- * The entities in a site. The tracker knows since when, if the site is in a collection. For any other area, the
- * answer has the entities that are there now.
+ * The entities in a site: those that the tracker has seen enter, and those that are in its area now. The tracker knows
+ * nothing of a site that is in no collection, or of a vehicle that has not published since the site was drawn.
  */
 async function occupantsOf({ id, geometry }) {
-    const tracked = await get('state', { inside: id, limit: MAX_INSIDE });
-    if (tracked.features.length || !geometry?.type.endsWith('Polygon')) return tracked;
-    return get('state', { within: `ENTITY (${id})`, limit: MAX_INSIDE });
+    const queries = [{ inside: id }, ...(geometry?.type.endsWith('Polygon') ? [{ within: `ENTITY (${id})` }] : [])];
+    const answers = await Promise.all(queries.map((query) => get('state', { ...query, limit: MAX_INSIDE })));
+    const byId = new Map(answers.flatMap(({ features }) => features).map((feature) => [feature.id, feature]));
+    return { features: [...byId.values()], next: answers.some(({ next }) => next) };
 }
 
-function status(latest, open) {
+function status(latest, events, open) {
     if (!latest) return [];
+    const nameOf = (id) => events.find(({ geofence }) => geofence === id)?.geofenceName ?? id;
     const { lastHeard, fixTime, accuracy, silent, geofences } = latest.properties;
     const line = (name, ...value) => [h('dt', name), h('dd', value)];
     return [
@@ -47,7 +49,7 @@ function status(latest, open) {
                 .map(({ geofence, since }) =>
                     line(
                         'Inside',
-                        h('button.link', { onclick: () => open(geofence) }, geofence),
+                        h('button.link', { onclick: () => open(geofence) }, nameOf(geofence)),
                         ` since ${clock(since)}`,
                     ),
                 ),
@@ -57,7 +59,8 @@ function status(latest, open) {
 
 function occupants(site, answer, open) {
     const inside = answer?.features.filter(({ id }) => id !== site.id) ?? [];
-    if (!inside.length) return answer && site.geometry?.type.endsWith('Polygon') && h('p.hint', 'No vehicle or sensor is inside.');
+    if (!inside.length)
+        return answer && site.geometry?.type.endsWith('Polygon') && h('p.hint', 'No vehicle or sensor is inside.');
     const row = ({ id, properties }) => {
         const since = properties.geofences.find(({ geofence }) => geofence === site.id)?.since;
         return h('button.item', { onclick: () => open(id) }, id, since && h('span.hint', `since ${moment(since)}`));
@@ -140,7 +143,10 @@ export function activity(id, site, open) {
             ]);
             const other = ({ entity, geofence }) => (entity === id ? (geofence ?? id) : entity);
             const isUnknown = !site && !latest && readingsOf(id).size === 0 && !things[state.view]?.has(id);
-            patch(top, isUnknown ? h('p.hint', 'Nothing is known about this entity.') : status(latest, open));
+            patch(
+                top,
+                isUnknown ? h('p.hint', 'Nothing is known about this entity.') : status(latest, recent?.events, open),
+            );
             patch(
                 bottom,
                 occupants(site, inside, open),

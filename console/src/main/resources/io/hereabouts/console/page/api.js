@@ -17,7 +17,8 @@ export async function request(method, path, body, signal, headers) {
     });
     if (path === 'session') synchronize(response.headers.get('Date'));
     if (response.ok) return response;
-    if (response.status === 401 && session.authenticated) location.reload();
+    // The login has ended, or the console has been restarted with a security file.
+    if (response.status === 401 && (session.authenticated || session.secured === false)) location.reload();
     const problem = await response.json().catch(() => ({ error: `${response.status} ${response.statusText}` }));
     throw Object.assign(new Error(problem.error), { path: problem.path, status: response.status });
 }

@@ -59,9 +59,13 @@ function patchElement(old, element) {
     patch(old, [...element.childNodes]);
 }
 
-/** Parses JSON into objects that `h` never takes for properties. */
+/** Parses JSON into objects that `h` never takes for properties. An integer beyond 2^53 keeps its digits, as text. */
 export const parseForeign = (text) =>
-    JSON.parse(text, (_, value) => (isObject(value) ? Object.setPrototypeOf(value, FOREIGN) : value));
+    JSON.parse(text, (_, value, context) => {
+        if (isObject(value)) return Object.setPrototypeOf(value, FOREIGN);
+        const isRounded = Number.isInteger(value) && !Number.isSafeInteger(value) && /^-?\d+$/.test(context?.source);
+        return isRounded ? context.source : value;
+    });
 
 export const closer = (ariaLabel, onclick) => h('button.quiet', { ariaLabel, title: ariaLabel, onclick }, '×');
 

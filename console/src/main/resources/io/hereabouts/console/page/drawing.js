@@ -81,6 +81,7 @@ function suggestId() {
 
 function edited() {
     draft.isEdited = true;
+    if (!draft.textError) report();
     suggestId();
 }
 

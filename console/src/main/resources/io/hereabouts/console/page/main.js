@@ -29,9 +29,9 @@ async function start() {
         for (const part of document.querySelectorAll('[data-views]'))
             part.hidden = !part.dataset.views.includes(state.view);
     });
+    $('user').textContent = session.user ?? '';
     Object.assign($('logout'), {
         hidden: !session.secured,
-        title: session.user ?? '',
         textContent: session.authenticated ? 'Log out' : 'Log in',
         onclick: () => (!session.authenticated ? login() : send('DELETE', 'session').finally(() => location.reload())),
     });

@@ -138,9 +138,11 @@ function renderEvents({ events, warnings }) {
 }
 
 async function load(signal) {
-    const q = $('now-search').value.trim();
-    const query = { q, limit, silent: $('now-silent').checked };
-    if (mayFit && (overview?.entities ?? 1) > 2 * fitted) {
+    // The view World shows all vehicles too, so that a user can draw a site around them.
+    const isNow = state.view === 'now';
+    const q = isNow ? $('now-search').value.trim() : '';
+    const query = { q, limit, silent: isNow && $('now-silent').checked };
+    if (mayFit && isNow && (overview?.entities ?? 1) > 2 * fitted) {
         const { densest, entities } = await get('overview', { limit: 0 }, signal);
         if (densest && mayFit) fitDegrees(densest);
         if (densest) fitted = entities;
@@ -158,7 +160,7 @@ async function load(signal) {
 }
 
 const refresh = poll(MOVE_MILLIS, async () => {
-    if (state.view !== 'now' || !session.permissions.readState) return;
+    if (things[state.view] !== things.now || !session.permissions.readState) return;
     const warning = await load(AbortSignal.timeout(TIMEOUT_MILLIS)).then(
         () => warningOf(overview),
         (error) => `This list and the map are not up to date. ${error.message}`,
@@ -191,6 +193,10 @@ function search() {
 
 if (session.permissions.readState) {
     $('now-search').oninput = $('now-silent').onchange = search;
+    $('now-search').onkeydown = ({ key }) => {
+        const first = $('now-list').querySelector('.thing') ?? $('now-places').querySelector('button');
+        if (key === 'Enter') first?.click();
+    };
     // following a vehicle moves the map all the time, and needs no further requests
     map.on('moveend', () => map.getView().getAnimating() || refresh());
     for (const type of ['pointerdown', 'wheel', 'keydown'])

@@ -31,6 +31,7 @@ const OLD_MILLIS = 60_000;
 
 /** The things of each view by id, in the order of their last changes. */
 export const things = { now: new Map(), live: new Map() };
+things.world = things.now;
 
 const canvas = h('canvas.things');
 const context = canvas.getContext('2d');
@@ -40,7 +41,9 @@ let frame;
 let scheduled;
 let range = null;
 
-const shown = () => [...(things[state.view]?.values() ?? [])];
+/** The view World draws fixed entities itself, and adds only the vehicles, without labels and colours. */
+const isPlain = () => state.view === 'world';
+const shown = () => [...(things[state.view]?.values() ?? [])].filter(({ isVehicle }) => isVehicle || !isPlain());
 
 map.addLayer(
     new ol.layer.Layer({
@@ -110,7 +113,7 @@ export function repaint() {
         (thing) => (thing.value = thing.count > 1 || !state.field ? undefined : numberOf(thing.id, state.field)),
     );
     const values = all.map(({ value }) => value).filter(Number.isFinite);
-    range = values.length ? [Math.min(...values), Math.max(...values)] : null;
+    range = values.length && !isPlain() ? [Math.min(...values), Math.max(...values)] : null;
     $('legend').hidden = !range;
     range?.forEach((value, end) => fill($('legend').children[2 * end], number(value)));
     schedule();
@@ -161,7 +164,7 @@ function paint() {
         paintMarker(thing, x, y, part, isCrowded, scale);
         return { thing, x, y };
     });
-    if (state.labels) paintLabels(markers, isCrowded);
+    if (state.labels && !isPlain()) paintLabels(markers, isCrowded);
 }
 
 function paintMarker(thing, x, y, part, isCrowded, scale) {
@@ -197,6 +200,12 @@ function labelOf({ id, name, time, value, isSilent, count }) {
         .join(' · ');
 }
 
+/** The boxes of the buttons and the legend above the map, in pixels. */
+const controlBoxes = () =>
+    [...$('viewport').querySelectorAll('#markers, .ol-control, .ol-scale-line')].map(
+        ({ offsetLeft: x, offsetTop: y, offsetWidth, offsetHeight }) => [x, y, x + offsetWidth, y + offsetHeight],
+    );
+
 /** Leaves out a label that would cover another label or a marker. Sensors get labels only when the map is close. */
 function paintLabels(markers, isCrowded) {
     const least = isCrowded ? 3 : frame.resolution < 2.5 || markers.length <= 30 ? 0 : 1;
@@ -204,7 +213,8 @@ function paintLabels(markers, isCrowded) {
         .filter(({ x, y }) => x > 0 && x < frame.size[0] && y > 9 && y < frame.size[1] - 9)
         .filter(({ thing }) => rank(thing) >= least || (thing.count > 1 && !isCrowded))
         .sort((a, b) => rank(b.thing) - rank(a.thing) || (a.thing.id < b.thing.id ? -1 : 1));
-    const taken = wanted.map(({ x, y }) => [x - 5, y - 5, x + 5, y + 5]);
+    const taken = [...controlBoxes(), ...wanted.map(({ x, y }) => [x - 5, y - 5, x + 5, y + 5])];
+    const limit = taken.length + (frame.size[0] * frame.size[1]) / AREA_PER_LABEL;
     Object.assign(context, { font: '600 11px Inter, system-ui, sans-serif', textBaseline: 'middle' });
     for (const { thing, x, y } of wanted) {
         const text = labelOf(thing);
@@ -220,7 +230,7 @@ function paintLabels(markers, isCrowded) {
         context.fill();
         Object.assign(context, { globalAlpha: 1, fillStyle: colour(thing.isSilent ? 'bad' : 'text') });
         context.fillText(text, left + 5, y + 0.5);
-        if (taken.push(box) >= wanted.length + (frame.size[0] * frame.size[1]) / AREA_PER_LABEL) return;
+        if (taken.push(box) >= limit) return;
     }
 }
 

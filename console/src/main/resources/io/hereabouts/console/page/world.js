@@ -208,5 +208,6 @@ if (session.permissions.readWorld) {
     map.on('saved', showSaved);
 } else {
     $('search').disabled = true;
+    $('live-without-world').hidden = false;
     fill($('categories'), h('p.empty', 'To see the world, ask for the permission read-world. Live works without it.'));
 }

@@ -10,9 +10,11 @@ import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -81,6 +83,19 @@ class OverviewTest {
                         .at("/list/0/properties/name")
                         .isNull())
                 .isTrue();
+    }
+
+    @Test
+    void shouldSearchPayloadsOnlyIfNoIdMatches() throws Exception {
+        for (String id : List.of("bus/1", "bus/801")) {
+            var payload = new StatePayload("buses", 1L, StandardCharsets.UTF_8.encode("line 801 from " + id));
+            table.apply(
+                    EntityId.of(id), Framing.encode(new EntityState(1L, null, List.of(payload), List.of(), List.of())));
+        }
+
+        assertThat(ids(overview("801", false, EARTH, 9, true).path("list"))).containsExactly("bus/801");
+        assertThat(ids(overview("line 801", false, EARTH, 9, true).path("list")))
+                .containsExactly("bus/1", "bus/801");
     }
 
     private JsonNode overview(String text, boolean onlySilent, BoundingBox viewport, int limit, boolean hasNames) {
