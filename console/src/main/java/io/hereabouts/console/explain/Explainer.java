@@ -207,6 +207,9 @@ public final class Explainer {
         HttpStatusException failure = report.failure();
         return failure == null
                 ? "the subscription has just changed; ask again"
-                : failure.getMessage() + (failure.status() == 401 ? "; give -u and -P" : "");
+                : failure.getMessage()
+                        + (failure.status() == 401
+                                ? "; log in as a user whom the edge knows (on the command line, with -u and -P)"
+                                : "");
     }
 }
