@@ -5,6 +5,7 @@ import io.hereabouts.bridge.security.Audit;
 import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.ApiDefinition;
+import io.hereabouts.console.http.JsonErrorHandler;
 import io.hereabouts.console.http.Logins;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
@@ -158,6 +159,7 @@ public final class Console implements AutoCloseable, HealthCheck {
         javalin.jsonMapper(new JavalinJackson(Request.JSON, false));
         javalin.jetty.addConnector((jetty, http) -> new BoundedConnector(jetty, http, config.host(), config.port()));
         javalin.jetty.modifyServer(jetty -> jetty.setHandler(new BufferingHandler(Request.MAX_BODY_BYTES)));
+        javalin.jetty.modifyServer(jetty -> jetty.setErrorHandler(new JsonErrorHandler()));
         javalin.jetty.modifyHttpConfiguration(http -> {
             http.setRequestHeaderSize(MAX_HEADER_BYTES);
             // ids may have any character, and no decoded path names a file

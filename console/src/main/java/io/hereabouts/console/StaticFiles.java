@@ -30,20 +30,22 @@ final class StaticFiles {
 
     /** To be added last, since it takes every path. */
     static void addTo(RoutesConfig routes) {
-        routes.get("/", http -> send(http, "page/", "index.html"));
-        routes.get("/api/openapi.json", http -> send(http, "", "openapi.json"));
-        routes.get("/ol/ol.js", http -> send(http, OPENLAYERS, "dist/ol.js"));
-        routes.get("/ol/ol.css", http -> send(http, OPENLAYERS, "ol.css"));
-        routes.get("/uplot/uplot.js", http -> send(http, UPLOT, "uPlot.esm.js"));
-        routes.get("/uplot/uplot.css", http -> send(http, UPLOT, "uPlot.min.css"));
-        routes.get(Routes.ANY_PATH, http -> send(http, "page/", http.path().substring(1)));
+        Routes.addGetAndHead(routes, "/", http -> send(http, "page/", "index.html"));
+        Routes.addGetAndHead(routes, "/api/openapi.json", http -> send(http, "", "openapi.json"));
+        Routes.addGetAndHead(routes, "/ol/ol.js", http -> send(http, OPENLAYERS, "dist/ol.js"));
+        Routes.addGetAndHead(routes, "/ol/ol.css", http -> send(http, OPENLAYERS, "ol.css"));
+        Routes.addGetAndHead(routes, "/uplot/uplot.js", http -> send(http, UPLOT, "uPlot.esm.js"));
+        Routes.addGetAndHead(routes, "/uplot/uplot.css", http -> send(http, UPLOT, "uPlot.min.css"));
+        Routes.addGetAndHead(
+                routes, Routes.ANY_PATH, http -> send(http, "page/", http.path().substring(1)));
     }
 
     private static void send(Context http, String directory, String file) {
         Resource resource =
                 FILE.matcher(file).matches() ? LOADED.computeIfAbsent(directory + file, StaticFiles::load) : null;
         if (resource == null) {
-            throw new HttpStatusException(404, "there is no GET " + http.path() + ", see /api/openapi.json");
+            String definition = http.path().startsWith("/ogc/") ? "/ogc/api" : "/api/openapi.json";
+            throw new HttpStatusException(404, "there is no GET " + http.path() + ", see " + definition);
         }
         String type = Objects.requireNonNullElse(MimeTypes.DEFAULTS.getMimeByExtension(file), "text/plain");
         http.header("Cache-Control", "no-cache")

@@ -6,6 +6,7 @@ import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.QueryParameters;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
+import io.javalin.http.HandlerType;
 import io.javalin.router.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,11 +64,11 @@ public final class ApiDefinition implements Handler {
     @Override
     public void handle(Context http) {
         Endpoint endpoint = http.endpoints().matchedHttpEndpoint();
-        // Javalin answers a HEAD request itself, without an endpoint.
         if (endpoint == null || endpoint.path.equals(Routes.ANY_PATH)) {
             return;
         }
-        Operation operation = operations.getOrDefault(key(endpoint.method.name(), endpoint.path), UNDOCUMENTED);
+        HandlerType method = endpoint.method.equals(HandlerType.HEAD) ? HandlerType.GET : endpoint.method;
+        Operation operation = operations.getOrDefault(key(method.name(), endpoint.path), UNDOCUMENTED);
         http.attribute(PARAMETERS, operation.parameters().parse(http.queryString()));
         if (!operation.takesBody()
                 && http.req().getAttribute(BufferingHandler.BODY) instanceof byte[] body

@@ -45,7 +45,7 @@ public final class Logins {
     }
 
     public void addTo(RoutesConfig routes) {
-        routes.get("/api/session", this::show);
+        Routes.addGetAndHead(routes, "/api/session", this::show);
         routes.post("/api/session", this::logIn);
         routes.delete("/api/session", http -> {
             byCookie.invalidate(cookie(http));

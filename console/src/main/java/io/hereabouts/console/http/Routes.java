@@ -10,6 +10,7 @@ import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import java.time.Duration;
@@ -73,7 +74,7 @@ public final class Routes {
 
     /** Adds an endpoint that anonymous callers reach too: it has to authorize them before it parses anything. */
     public void addSelfAuthorizing(HandlerType method, String path, Endpoint endpoint) {
-        routes.addHttpHandler(method, path, http -> {
+        Handler handler = http -> {
             Request request = logins.authenticate(http.status(204));
             Shares.Permit permit = requests.acquire(request.caller().owner());
             try (permit) {
@@ -82,7 +83,21 @@ public final class Routes {
                     http.status(200).json(answer);
                 }
             }
-        });
+        };
+        if (method.equals(HandlerType.GET)) {
+            addGetAndHead(routes, path, handler);
+        } else {
+            routes.addHttpHandler(method, path, handler);
+        }
+    }
+
+    /**
+     * Adds a handler, without authentication, for GET and for HEAD, which must answer alike (RFC 9110, 9.3.2). Jetty
+     * leaves out the body. Javalin on its own would answer every HEAD request with 200.
+     */
+    public static void addGetAndHead(RoutesConfig routes, String path, Handler handler) {
+        routes.get(path, handler);
+        routes.head(path, handler);
     }
 
     private static void refuse(Context http, int status, @Nullable String error, @Nullable String path) {
