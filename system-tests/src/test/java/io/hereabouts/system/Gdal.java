@@ -27,6 +27,11 @@ record Gdal(Map<String, String> configuration) {
                 .toList();
     }
 
+    /** Returns what {@code ogr2ogr} prints, which are its warnings and errors. */
+    String ogr2ogr(String... arguments) throws IOException, InterruptedException {
+        return run(List.of("ogr2ogr"), arguments);
+    }
+
     private String run(List<String> command, String... arguments) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
                         Stream.concat(command.stream(), Stream.of(arguments)).toList())

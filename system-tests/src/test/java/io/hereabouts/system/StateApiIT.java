@@ -293,6 +293,25 @@ class StateApiIT {
     }
 
     @Test
+    void shouldLetGdalCopyTheWorldIntoAGeoPackageWithoutWarnings() throws Exception {
+        Gdal gdal = gdalAs("world");
+        String file = directory.resolve("city.gpkg").toString();
+
+        assertThat(gdal.ogr2ogr(
+                        "-nlt",
+                        "GEOMETRY",
+                        "-mapFieldType",
+                        "StringList=String",
+                        "-oo",
+                        "PAGE_SIZE=10000",
+                        file,
+                        ogc()))
+                .isEmpty();
+        assertThat(gdal.ogrinfo(file, "main road"))
+                .contains("Feature Count: 35", "properties.fid (String) = r12", "properties.geom (String) = line");
+    }
+
+    @Test
     void shouldGiveGdalTheFieldsOfPayloadsAsColumns() throws Exception {
         Gdal gdal = new Gdal(Map.of(
                 "GDAL_HTTP_HEADER_FILE",
@@ -361,6 +380,55 @@ class StateApiIT {
         assertThat(links).containsKeys("../ogc/api", "../ogc/conformance", "../ogc/collections/depot/schema");
     }
 
+    @Test
+    void shouldAnswerHeadAsGetWithoutABody() throws Exception {
+        ApiClient caller = as("state");
+        Map<String, Integer> statuses = Map.of(
+                "../ogc/collections/state/items", 200,
+                "../ogc/collections/state/items/nope", 404,
+                "../ogc/collections/depot", 403,
+                "../ogc/nope", 404,
+                "state?limit=1", 200,
+                "state?colour=red", 400,
+                "world", 403,
+                "session", 200,
+                "openapi.json", 200);
+        for (Map.Entry<String, Integer> expected : statuses.entrySet()) {
+            String path = expected.getKey();
+            var get = caller.send("GET", path, "");
+            var head = caller.send("HEAD", path, "");
+            get.body().close();
+            assertThat(List.of(get.statusCode(), head.statusCode())).as(path).containsOnly(expected.getValue());
+            assertThat(head.headers().firstValue("Content-Type"))
+                    .as(path)
+                    .isEqualTo(get.headers().firstValue("Content-Type"));
+            assertThat(head.body()).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldAcceptTheFormatsOfJsonInTheOgcApi() throws Exception {
+        assertThat(admin.send("GET", "../ogc?f=json", "").statusCode()).isEqualTo(200);
+        assertThat(admin.send("GET", "../ogc/collections/state/items?f=geojson", "")
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(refusal(400, "../ogc/collections?f=html")).isEqualTo("f: is 'html', expected json or geojson");
+    }
+
+    @Test
+    void shouldRefuseUnknownAndMalformedPathsInJson() throws Exception {
+        assertThat(refusal(404, "../ogc/collections/state/queryables")).endsWith("see /ogc/api");
+        assertThat(refusal(400, "../ogc/collections/state/items/%ff")).contains("UTF-8");
+        assertThat(refusal(400, "state/%ff")).contains("UTF-8");
+    }
+
+    private static String refusal(int status, String path) throws Exception {
+        var response = admin.send("GET", path, "");
+        assertThat(response.statusCode()).as(path).isEqualTo(status);
+        assertThat(response.headers().firstValue("Content-Type")).hasValue("application/json");
+        return new ObjectMapper().readTree(response.body()).required("error").asText();
+    }
+
     private static String ogc() {
         return "OAPIF:" + console.resolve("/ogc");
     }
@@ -375,7 +443,15 @@ class StateApiIT {
                 EntityId.of("road/" + number),
                 GeometryCodec.readWkt("LINESTRING (" + number + " 0, " + (number + 20) + " 20)"),
                 new TreeSet<>(List.of(Category.of("main road/major"))),
-                new EntityProperties(Map.of("name", "Road " + number, "late:tag", number == 44 ? "only here" : "")));
+                new EntityProperties(Map.of(
+                        "fid",
+                        "r" + number,
+                        "geom",
+                        "line",
+                        "name",
+                        "Road " + number,
+                        "late:tag",
+                        number == 44 ? "only here" : "")));
     }
 
     private static byte[] van(double lon) {

@@ -118,8 +118,7 @@ final class CategoryCollection extends FeatureCollection {
         Map<String, String> values = entity.properties().sorted();
         values.forEach((name, value) -> {
             String column = name;
-            // GIS tools show the entity id in the column "id", and a property of that name would replace it.
-            if (name.equalsIgnoreCase("id")) {
+            if (Fields.isReserved(name)) {
                 do {
                     column = "properties." + column;
                 } while (values.containsKey(column));

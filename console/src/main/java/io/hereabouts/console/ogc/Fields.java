@@ -60,6 +60,14 @@ final class Fields {
     }
 
     /**
+     * Returns whether GIS tools have a column of their own with this name, so that a property needs another. They show
+     * the entity id in {@code id}, and a GeoPackage has the row number in {@code fid} and the geometry in {@code geom}.
+     */
+    static boolean isReserved(String name) {
+        return name.equalsIgnoreCase("id") || name.equalsIgnoreCase("fid") || name.equalsIgnoreCase("geom");
+    }
+
+    /**
      * Returns the properties of a feature, with the types of their fields.
      *
      * @param complete whether to write the fields that the feature does not have, as null

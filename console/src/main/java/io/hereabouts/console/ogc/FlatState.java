@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  *   <li>A payload that is no JSON object is named after its topic name; see {@link #label}.
  *   <li>If several payloads have a field, the newest supplies its value. All values are also kept under the labels of
  *       their topic names, as in {@code humidity.value} and {@code temperature.value}.
- *   <li>A field with the name of one of the tracker's values gets a prefix, as in {@code payload.accuracy}.
+ *   <li>A field with the name of one of the tracker's values, or of a column that GIS tools reserve, gets a prefix,
+ *       as in {@code payload.accuracy}.
  * </ul>
  */
 final class FlatState {
@@ -76,7 +77,7 @@ final class FlatState {
         Map<String, JsonNode> fields = fields(feature.path("id").asText(), state.path("payloads"));
         fields.forEach((name, value) -> {
             String column = name;
-            if (name.equalsIgnoreCase("id") || FIXED.keySet().stream().anyMatch(name::equalsIgnoreCase)) {
+            if (Fields.isReserved(name) || FIXED.keySet().stream().anyMatch(name::equalsIgnoreCase)) {
                 do {
                     column = "payload." + column;
                 } while (fields.containsKey(column));

@@ -72,6 +72,10 @@ public final class OgcApi {
 
     private void add(Routes routes, String path, Resource resource) {
         routes.addSelfAuthorizing(HandlerType.GET, ROOT + path, request -> {
+            String format = request.parameters().getOrDefault("f", "json");
+            if (!format.equals("json") && !format.equals("geojson")) {
+                throw new HttpStatusException(400, "f: is '" + format + "', expected json or geojson");
+            }
             // SameOrigin has checked that the header Host names this console.
             String origin = publicUrl
                     .map(URI::toString)

@@ -57,6 +57,13 @@ class FlatStateTest {
     }
 
     @Test
+    void shouldKeepPayloadsOutOfTheColumnsOfAGeoPackage() {
+        add("t", 0, "{'FID':'a','geom':'b'}");
+
+        assertThat(row()).isEqualTo("{payload.FID='a', payload.geom='b', topics='t'}");
+    }
+
+    @Test
     void shouldWriteAFieldOfSeveralTypesAsText() {
         add("t", 0, "{'speed':57}");
         Map<String, JsonNode> number = FlatState.of(feature);
