@@ -64,16 +64,34 @@ public final class WorldWriter implements AutoCloseable {
     /**
      * Becomes the only writer.
      *
-     * @throws KafkaException if Kafka does not answer in time
+     * @throws KafkaException if Kafka does not answer in time, or the topic has another number of partitions
      */
     public static WorldWriter open(KafkaConnection kafka, TopicCatalogue topics) {
         WorldWriter writer = new WorldWriter(kafka, topics);
         try {
+            requirePartitions(
+                    topics.entities(),
+                    writer.written.consumer().partitionsFor(topics.entities()).size(),
+                    topics.entityPartitions());
             writer.producer.initTransactions();
             return writer;
         } catch (RuntimeException e) {
             writer.close();
             throw e;
+        }
+    }
+
+    /**
+     * With too many partitions, a writer would wait for those that do not exist. With too few, it would write entities
+     * to the wrong ones.
+     *
+     * @param actual 0 if the broker does not know the topic yet
+     */
+    static void requirePartitions(String topic, int actual, int configured) {
+        if (actual != 0 && actual != configured) {
+            throw new KafkaException(
+                    "Kafka topic " + topic + " has " + actual + " partitions, but topics.partitions is " + configured
+                            + "; add --set topics.partitions=" + actual);
         }
     }
 
