@@ -31,6 +31,7 @@ public final class EntityCheckingSink implements PublicationSink {
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
     private final Set<String> replayed = new LinkedHashSet<>();
+    private boolean hasLocations;
 
     /** @param sink is closed with this sink */
     public EntityCheckingSink(PublicationSink sink, KafkaConnection kafka, TopicCatalogue topics) {
@@ -42,6 +43,7 @@ public final class EntityCheckingSink implements PublicationSink {
     @Override
     public void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
         sink.send(entity, publication);
+        hasLocations |= publication.getLocation() != null;
         if (replayed.size() < MAX_IDS) {
             replayed.add(entity.value());
         }
@@ -69,10 +71,11 @@ public final class EntityCheckingSink implements PublicationSink {
 
     /**
      * Returns a warning if the world model has entities, but none of those that were sent so far. Blocks while it reads
-     * the Kafka topic {@code entities}. Empty, too, if that topic cannot be read.
+     * the Kafka topic {@code entities}. Empty, too, if that topic cannot be read, or if publications had a
+     * location, because vehicles need no import.
      */
     public Optional<String> warning() {
-        if (replayed.isEmpty()) {
+        if (replayed.isEmpty() || hasLocations) {
             return Optional.empty();
         }
         Set<String> known = new HashSet<>();
@@ -102,6 +105,6 @@ public final class EntityCheckingSink implements PublicationSink {
                 .orElse(others.iterator().next());
         return Optional.of("none of the replayed entities is in the world model, so they are in no neighborhood."
                 + " The replay has ids such as '" + example + "', and the world model has ids such as '" + ofWorld
-                + "'; unless they are vehicles that need no import, check \"entity\" in the mapping");
+                + "'; check \"entity\" in the mapping");
     }
 }
