@@ -209,7 +209,7 @@ final class ImportOptions {
                 .collect(Collectors.joining(" "));
         if (guess.problem().isPresent()) {
             throw new InputException(file + ": " + guess.problem().get()
-                    + (guess.format() == Format.CSV
+                    + (guess.format() == Format.CSV && !guess.isHistory()
                             ? " Name the columns of the geometry with --lon and --lat, or with --wkt."
                             : ""));
         }

@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.importing;
 
 import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,10 +27,10 @@ public final class CountedFile {
         total = Files.size(file);
         InputStream raw = new BufferedInputStream(new Counting(Files.newInputStream(file)), 1 << 16);
         try {
-            content = isGzip(raw) ? new BufferedInputStream(new GZIPInputStream(raw, 1 << 16), 1 << 16) : raw;
+            content = isGzip(raw) ? new BufferedInputStream(new Gunzipping(raw), 1 << 16) : raw;
         } catch (IOException e) {
             raw.close();
-            throw e;
+            throw e instanceof EOFException ? truncated(e) : e;
         }
     }
 
@@ -44,6 +45,26 @@ public final class CountedFile {
     /** Supports {@code mark}; the caller closes it. */
     public InputStream content() {
         return content;
+    }
+
+    private static IOException truncated(IOException cause) {
+        return new IOException("the compressed file is incomplete; download or copy it again", cause);
+    }
+
+    private static final class Gunzipping extends GZIPInputStream {
+
+        Gunzipping(InputStream in) throws IOException {
+            super(in, 1 << 16);
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            try {
+                return super.read(buffer, offset, length);
+            } catch (EOFException e) {
+                throw truncated(e);
+            }
+        }
     }
 
     private final class Counting extends FilterInputStream {

@@ -5,20 +5,29 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.JsonProperties;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** A GeoJSON Feature (RFC 7946 §3.2). No state. */
+/** A GeoJSON Feature (RFC 7946 §3.2), or a bare geometry, which counts as a Feature. No state. */
 final class GeoJsonFeature {
 
+    private static final Set<String> GEOMETRY_TYPES = Set.of(
+            "Point", "MultiPoint", "LineString", "MultiLineString", "Polygon", "MultiPolygon", "GeometryCollection");
+
     private GeoJsonFeature() {}
+
+    static boolean isGeometry(String type) {
+        return GEOMETRY_TYPES.contains(type);
+    }
 
     static RawFeature read(String position, JsonNode node) {
         JsonNode named = node.path("id");
         String id = named.isValueNode() && !named.isNull() ? JsonProperties.text(named) : null;
         Map<String, String> properties = JsonProperties.texts(node.path("properties"));
-        if (!node.path("type").asText().equals("Feature")) {
+        boolean isBare = isGeometry(node.path("type").asText());
+        if (!isBare && !node.path("type").asText().equals("Feature")) {
             return RawFeature.bad(position, id, properties, "expected a Feature");
         }
-        if (!node.hasNonNull("geometry")) {
+        if (!isBare && !node.hasNonNull("geometry")) {
             return RawFeature.without(
                     RawFeature.Kind.NO_GEOMETRY,
                     position,
@@ -33,7 +42,8 @@ final class GeoJsonFeature {
             }
         }
         try {
-            return RawFeature.of(position, id, properties, GeometryCodec.readGeoJson(node.get("geometry")));
+            return RawFeature.of(
+                    position, id, properties, GeometryCodec.readGeoJson(isBare ? node : node.get("geometry")));
         } catch (IllegalArgumentException e) {
             return RawFeature.bad(position, id, properties, String.valueOf(e.getMessage()));
         }

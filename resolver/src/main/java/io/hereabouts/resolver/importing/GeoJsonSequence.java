@@ -34,7 +34,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
     private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     /**
-     * True if the file begins with RS or with a Feature, not with a FeatureCollection; false if there is no such file.
+     * True if the file begins with RS, a Feature or a geometry, not with a FeatureCollection; false if there is no such file.
      */
     public static boolean isSequence(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
@@ -61,7 +61,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
                 parser.nextToken();
                 switch (name) {
                     case "type" -> {
-                        return parser.getText().equals("Feature");
+                        return parser.getText().equals("Feature") || GeoJsonFeature.isGeometry(parser.getText());
                     }
                     case "geometry" -> {
                         return true;

@@ -57,7 +57,11 @@ final class GeoJsonStream implements RawFeature.Source {
             throw malformed("expected a FeatureCollection");
         }
         if (!toFeatures()) {
-            throw malformed("expected a FeatureCollection, found no list 'features'");
+            throw malformed(
+                    token() == JsonToken.START_OBJECT
+                            ? "the file looks like a log of JSON messages (NDJSON), not like GeoJSON. To replay it, begin with"
+                                    + " 'hereabouts replay FILE --guess-mapping'."
+                            : "expected a FeatureCollection, found no list 'features'");
         }
     }
 

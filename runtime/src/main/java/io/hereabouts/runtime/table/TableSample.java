@@ -26,6 +26,7 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
     private static final Pattern WKT =
             Pattern.compile("(?i)(SRID=\\d+;)?\\s*+(MULTI)?(POINT|LINESTRING|POLYGON)[\\sZM]*+\\(");
     private static final Pattern DECIMAL_COMMA = Pattern.compile("[+-]?\\d+,\\d+");
+    private static final Pattern DATE_OR_TIME = Pattern.compile("\\d{1,4}[-./:]\\d\\d?[-./:]\\d|\\d{9}");
     private static final Pattern DIGITS = Pattern.compile("\\d+");
 
     /** Words for the things that publish. Such a word names the entity better than the id of its route or trip. */
@@ -59,7 +60,10 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
                 .findFirst();
     }
 
-    /** Finds the id in a table with one row for each entity. Prefers a column without any duplicate. */
+    /**
+     * Finds the id in a table with one row for each entity. Prefers a column without any duplicate, and accepts the most
+     * duplicates in a column that is named just {@code id}.
+     */
     public Optional<String> uniqueId() {
         List<String> candidates = Stream.concat(
                         named(IDS + " " + PUBLISHERS).filter(this::mayIdentify),
@@ -68,7 +72,29 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
         return Stream.of(1.0, 0.9)
                 .flatMap(share -> candidates.stream()
                         .filter(column -> values(column).distinct().count() >= Math.max(1, share * rows.size())))
-                .findFirst();
+                .findFirst()
+                .or(() -> plainId().filter(column -> !repeats(column)).findFirst());
+    }
+
+    /** Finds the id of the entity if the table is a history: it has times, and several rows for each entity. */
+    public Optional<String> historyId() {
+        boolean hasTimes = named("timestamp time datetime date ts zeit zeitstempel datum")
+                .anyMatch(column ->
+                        mostly(column, value -> DATE_OR_TIME.matcher(value).lookingAt()));
+        return hasTimes && uniqueId().isEmpty()
+                ? Stream.concat(named(PUBLISHERS).filter(this::mayIdentify), plainId())
+                        .filter(column -> isFilled(column) && repeats(column))
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private Stream<String> plainId() {
+        return columns.stream().filter("id"::equalsIgnoreCase);
+    }
+
+    /** True if the column has at most half as many distinct values as there are rows. */
+    private boolean repeats(String column) {
+        return 2 * values(column).distinct().count() <= rows.size();
     }
 
     /** Finds the id of the entity in a table of readings, which has many rows for each entity. */

@@ -44,9 +44,15 @@ import java.util.stream.Stream;
  * @param columns the columns or properties that the options can name
  * @param choices the user's and the guessed ones together
  * @param problem why an import with these choices would be useless, in whole sentences; empty if nothing is known
+ * @param isHistory true if the problem is that the file has readings over time, which are for a replay
  */
 public record ImportGuess(
-        Path file, Format format, List<String> columns, ImportChoices choices, Optional<String> problem) {
+        Path file,
+        Format format,
+        List<String> columns,
+        ImportChoices choices,
+        Optional<String> problem,
+        boolean isHistory) {
 
     /** A column with more values than this holds descriptions rather than kinds. */
     private static final int MAX_KINDS = 30;
@@ -72,8 +78,14 @@ public record ImportGuess(
             case GEOJSON, GEOJSON_SEQ -> {
                 FeatureSample sample = FeatureSample.read(format.reader(file, null, NO_RULES), progress);
                 TableSample table = sample.table();
-                ImportChoices choices = withEntities(given, sample, table, noun);
-                yield new ImportGuess(file, format, table.columns(), choices, sample.coordinateProblem());
+                Optional<String> history = history(given, sample, table);
+                yield new ImportGuess(
+                        file,
+                        format,
+                        table.columns(),
+                        withEntities(given, sample, table, noun),
+                        history.or(sample::coordinateProblem),
+                        history.isPresent());
             }
             case OSM_PBF, OSM_XML ->
                 new ImportGuess(
@@ -81,14 +93,16 @@ public record ImportGuess(
                         format,
                         List.of(),
                         given.hasCategories() ? given : given.with(OSM, "true"),
-                        Optional.empty());
+                        Optional.empty(),
+                        false);
             case OTHER ->
                 new ImportGuess(
                         file,
                         format,
                         List.of(),
                         withEntities(given, FeatureSample.EMPTY, FeatureSample.EMPTY.table(), noun),
-                        Optional.empty());
+                        Optional.empty(),
+                        false);
         };
     }
 
@@ -121,14 +135,34 @@ public record ImportGuess(
         ImportChoices choices = withGeometry(given, table)
                 .with(SEPARATOR, csv.separator() == '\t' ? "tab" : String.valueOf(csv.separator()))
                 .with(ENCODING, csv.encoding().name());
+        if (table.rows().isEmpty() && !choices.hasAny(LON, WKT, MOVING)) {
+            throw new IOException("the file has no rows below its header");
+        }
         Optional<String> problem = missingColumn(choices, table);
         FeatureSample sample = choices.hasAny(LON, WKT) ? sampleOfCsv(file, choices, progress) : FeatureSample.EMPTY;
+        Optional<String> history = history(given, sample, table);
         return new ImportGuess(
                 file,
                 Format.CSV,
                 table.columns(),
                 withEntities(choices, sample, table, noun),
-                problem.or(sample::coordinateProblem));
+                history.or(() -> problem).or(sample::coordinateProblem),
+                history.isPresent());
+    }
+
+    /** Explains that the file is for a replay, unless the user has chosen the ids or wants its moving entities. */
+    private static Optional<String> history(ImportChoices given, FeatureSample sample, TableSample table) {
+        if (given.hasAny(ID, NUMBER_IDS, MOVING) || !lacksIds(sample, table)) {
+            return Optional.empty();
+        }
+        return table.historyId()
+                .map(column -> "The file looks like a history, because it has times and the ids in '" + column
+                        + "' repeat. To replay it, begin with 'hereabouts replay FILE --guess-mapping'."
+                        + " To import each row as an entity instead, number the rows (--number-ids).");
+    }
+
+    private static boolean lacksIds(FeatureSample sample, TableSample table) {
+        return sample.features().isEmpty() ? !table.rows().isEmpty() : sample.lacksIds();
     }
 
     private static FeatureSample sampleOfCsv(Path file, ImportChoices choices, ReadProgress progress) {
@@ -208,13 +242,13 @@ public record ImportGuess(
 
     /** An id that the user has named, or that a feature has of its own, gets no prefix unless the user gives one. */
     private static ImportChoices withIds(ImportChoices given, FeatureSample sample, TableSample table, String noun) {
-        boolean lacksIds = sample.features().isEmpty() ? !table.rows().isEmpty() : sample.lacksIds();
-        if (given.hasAny(ID) || !(lacksIds || given.hasAny(NUMBER_IDS))) {
+        if (given.hasAny(ID) || !(lacksIds(sample, table) || given.hasAny(NUMBER_IDS))) {
             return given;
         }
         String category = given.text(CATEGORY);
         String kind = category.isEmpty() ? noun : category.substring(category.lastIndexOf('/') + 1);
-        Optional<String> column = given.hasAny(NUMBER_IDS) ? Optional.empty() : table.uniqueId();
+        Optional<String> column =
+                given.hasAny(NUMBER_IDS) ? Optional.empty() : table.uniqueId().or(table::historyId);
         ImportChoices choices = column.map(id -> given.with(ID, id)).orElseGet(() -> given.with(NUMBER_IDS, "true"));
         String prefix = column.map(id -> table.idPrefix(id, kind)).orElse(kind + "/");
         return given.hasAny(ID_PREFIX) || prefix.isEmpty() ? choices : choices.with(ID_PREFIX, prefix);

@@ -152,6 +152,53 @@ class ImportGuessTest {
     }
 
     @Test
+    void shouldPointToReplayForAHistoryUnlessTheUserNumbersTheRows() throws IOException {
+        String text = "vehicle_id,timestamp,lon,lat\n7,2017-03-21T00:00:31Z,1,2\n7,2017-03-21T00:02:31Z,1,3\n";
+
+        assertThat(guess("a.csv", text).problem().orElseThrow()).contains("'vehicle_id'", "--guess-mapping");
+        assertThat(options(guess("a.csv", text))).doesNotContain("number-ids");
+        assertThat(guess("a.csv", text, UTF_8, Map.of(ImportOption.NUMBER_IDS, "true"))
+                        .problem())
+                .isEmpty();
+        assertThat(guess("a.csv", text.replace("Z,1,2\n7", "Z,1,2\n8")).problem())
+                .isEmpty();
+    }
+
+    @Test
+    void shouldPointToReplayForJsonMessages() {
+        assertThatThrownBy(() -> guess("a.ndjson", "{\"topic\":\"a\"}\n{\"topic\":\"b\"}\n"))
+                .hasMessageContainingAll("NDJSON", "--guess-mapping");
+    }
+
+    @Test
+    void shouldUseAColumnNamedIdInSpiteOfADuplicate() throws IOException {
+        assertThat(options(guess("a.csv", "id,lon,lat\na,1,2\nb,1,2\nb,1,3\n"))).contains(" id=id ");
+    }
+
+    @Test
+    void shouldSayThatAFileHasNoRows() {
+        assertThatThrownBy(() -> guess("a.csv", "id,lon,lat\n")).hasMessageContaining("has no rows");
+    }
+
+    @Test
+    void shouldSayThatACompressedFileIsIncomplete() {
+        String gzipHeader = "\037\213\010" + "\0".repeat(7);
+        for (String bytes : new String[] {gzipHeader, gzipHeader.substring(0, 4)}) {
+            assertThatThrownBy(() -> guess("a.csv.gz", bytes, ISO_8859_1, Map.of()))
+                    .hasMessageContaining("the compressed file is incomplete");
+        }
+    }
+
+    @Test
+    void shouldReadABareGeometryAsOneFeature() throws IOException {
+        PhysicalEntity zone =
+                first(guess("zone.json", "{\"type\":\"Polygon\",\n\"coordinates\":[[[0,0],[1,0],[1,1],[0,0]]]}"));
+
+        assertThat(zone.id().value()).isEqualTo("zone/1");
+        assertThat(zone.geometry().getArea()).isEqualTo(0.5);
+    }
+
+    @Test
     void shouldLeaveUnknownFormatsToTheCaller() throws IOException {
         assertThat(guess("a.geojson", "<OGRVRTDataSource/>").format()).isEqualTo(Format.OTHER);
     }
