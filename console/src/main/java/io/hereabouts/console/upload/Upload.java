@@ -3,6 +3,7 @@ package io.hereabouts.console.upload;
 import io.hereabouts.resolver.importing.CountedFile;
 import io.hereabouts.resolver.importing.ReadProgress;
 import io.hereabouts.resolver.importing.osm.OsmPbfFile;
+import io.hereabouts.resolver.importing.osm.OsmXmlFile;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +31,14 @@ final class Upload {
 
     /** A parser holds one feature in memory, which can take thirty times the feature's size in the file. */
     private static final int MAX_FEATURE_BYTES = 8 << 20;
+
+    /** The OpenStreetMap reader keeps relations and their ways on the heap, where one byte of PBF can become eight. */
+    private static final long MAX_PBF_BYTES =
+            Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / 32);
+
+    /** XML needs more bytes for a reference than the reader does. */
+    private static final long MAX_OSM_XML_BYTES =
+            Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / 4);
 
     /**
      * How far the work on an upload has come.
@@ -103,7 +112,9 @@ final class Upload {
                 gunzip();
             }
             if (OsmPbfFile.isPbf(file)) {
-                requireWithinLimit(OsmPbfFile.unpackedSize(file));
+                requireOsmWithin(OsmPbfFile.unpackedSize(file), MAX_PBF_BYTES);
+            } else if (OsmXmlFile.isOsmXml(file)) {
+                requireOsmWithin(Files.size(file), MAX_OSM_XML_BYTES);
             }
             unpacked = true;
         }
@@ -146,6 +157,16 @@ final class Upload {
                     413,
                     "The file, or its decompressed content, is larger than " + (MAX_BYTES >> 20) + " MiB. "
                             + USE_THE_COMMAND);
+        }
+    }
+
+    /** @throws HttpStatusException 413 if the decompressed OpenStreetMap data exceeds the limit */
+    static void requireOsmWithin(long bytes, long limit) {
+        if (bytes > limit) {
+            throw new HttpStatusException(
+                    413,
+                    "The decompressed OpenStreetMap data is larger than the " + (limit >> 20)
+                            + " MiB that this console can read. " + USE_THE_COMMAND);
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
@@ -71,6 +72,13 @@ record UploadedEntities(Map<EntityId, PhysicalEntity> byId, ImportSummary summar
             }
         }
         return new UploadedEntities(byId, counter.summary(), rejections);
+    }
+
+    /** The number of entities in each category. Unlike the summary, it counts only the last row of an id. */
+    Map<String, Long> byCategory() {
+        Map<String, Long> counts = new TreeMap<>();
+        byId.values().forEach(entity -> entity.categories().forEach(each -> counts.merge(each.path(), 1L, Long::sum)));
+        return counts;
     }
 
     /** West, south, east and north in degrees; null if no entity has a geometry. */

@@ -41,8 +41,8 @@ const dropHint = h('div', { id: 'drop', hidden: true }, h('p.card', 'Drop a CSV,
 
 /**
  * The import in progress, or null: `file`, the `path` of its upload, the options that the user has `given`, the last
- * `preview` with its `shapes` and whether it `isStale`, the running `task` or its `error`, `isImporting`, and at the
- * end the `outcome`.
+ * `preview` with its `shapes` and whether it `isStale`, the running `task` or its `error`, `isImporting`, the
+ * `refusal` of another file during the import, and at the end the `outcome`.
  */
 let current = null;
 
@@ -50,7 +50,7 @@ let current = null;
 async function run(job, step) {
     job.task?.abort();
     const task = (job.task = new AbortController());
-    job.error = null;
+    job.error = job.refusal = null;
     renderDecision();
     try {
         await step(task.signal);
@@ -89,7 +89,12 @@ async function preview(job, signal) {
 const toFeature = (geometry) => new ol.Feature(geoJson.readGeometry(geometry));
 
 function open(files) {
-    if (files.length === 0 || current?.isImporting) return;
+    if (files.length === 0) return;
+    if (current?.isImporting) {
+        current.refusal = `${files[0].name} was not opened, because an import was running. Choose it again afterwards.`;
+        update({ view: 'world' });
+        return renderDecision();
+    }
     close();
     const [file] = files;
     const job = (current = { file, given: {} });
@@ -355,10 +360,10 @@ const consequences = ({ replaced, rejected }) =>
         .join(' ');
 
 function renderDecision() {
-    const { preview, outcome, task, error, isImporting, isStale } = current;
+    const { preview, outcome, task, error, refusal, isImporting, isStale } = current;
     const size = preview ? preview.outcome.added + preview.outcome.replaced : 0;
     const entities = (value) => count(value, 'entity', 'entities');
-    failure.textContent = error ?? (task ? '' : (preview?.problem ?? ''));
+    failure.textContent = error ?? refusal ?? (task ? '' : (preview?.problem ?? ''));
     bar.hidden = !task;
     if (outcome) status.textContent = `Imported ${entities(outcome.added + outcome.replaced)}.`;
     else if (!task) status.textContent = failure.textContent ? '' : consequences(preview?.outcome ?? {});
