@@ -1,11 +1,15 @@
 package io.hereabouts.console.state;
 
 import io.hereabouts.console.map.BoundingBox;
+import io.hereabouts.console.map.MarkerPoint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.CoordinateXY;
+import org.locationtech.jts.geom.Point;
 
 /**
  * Chooses the markers for one view of the map. Each entity has its own marker while there are at most {@link #MAX}.
@@ -16,6 +20,9 @@ final class Markers {
 
     static final int MAX = 2_000;
 
+    /** On a desktop screen, so many cells are large enough to show the number of their entities. */
+    static final int MAX_CELLS = 600;
+
     /** Web Mercator ends at this latitude. */
     private static final double MAX_LATITUDE = 85.06;
 
@@ -25,13 +32,34 @@ final class Markers {
     /**
      * @param entity the entity that represents the marker: the first one that is silent, or else the first one
      * @param count the number of entities that share the marker
+     * @param mean the mean of their centres; null for the marker of one entity
      */
-    record Marker(StateRow entity, int count) {
+    record Marker(StateRow entity, int count, @Nullable Coordinate mean) {
 
-        private Marker merge(Marker later) {
-            boolean isReplaced =
-                    entity.silent().isEmpty() && !later.entity.silent().isEmpty();
-            return new Marker(isReplaced ? later.entity : entity, count + later.count);
+        static Marker of(StateRow entity) {
+            return new Marker(entity, 1, null);
+        }
+
+        /** The point on the map; null for an entity without a place. */
+        @Nullable
+        Point point() {
+            if (!entity.hasPlace()) {
+                return null;
+            }
+            return mean == null
+                    ? MarkerPoint.of(entity.geometry())
+                    : entity.geometry().getFactory().createPoint(mean);
+        }
+
+        private Marker with(StateRow other) {
+            Coordinate before = mean == null ? entity.centre() : mean;
+            Coordinate added = other.centre();
+            return new Marker(
+                    entity.silent().isEmpty() && !other.silent().isEmpty() ? other : entity,
+                    count + 1,
+                    new CoordinateXY(
+                            before.x + (added.x - before.x) / (count + 1),
+                            before.y + (added.y - before.y) / (count + 1)));
         }
     }
 
@@ -42,16 +70,15 @@ final class Markers {
     /** @param entities those whose centres are in the viewport, in a stable order */
     static List<Marker> of(List<StateRow> entities, BoundingBox viewport) {
         if (entities.size() <= MAX) {
-            return entities.stream().map(entity -> new Marker(entity, 1)).toList();
+            return entities.stream().map(Marker::of).toList();
         }
         double size = cellDegrees(viewport);
         Map<Cell, Marker> cells = new LinkedHashMap<>();
         for (StateRow entity : entities) {
             Coordinate at = entity.centre();
-            cells.merge(
+            cells.compute(
                     new Cell((long) Math.floor(at.x / size), (long) Math.floor(mercator(at.y) / size)),
-                    new Marker(entity, 1),
-                    Marker::merge);
+                    (cell, marker) -> marker == null ? Marker.of(entity) : marker.with(entity));
         }
         return new ArrayList<>(cells.values());
     }
@@ -60,7 +87,7 @@ final class Markers {
     private static double cellDegrees(BoundingBox viewport) {
         double height = mercator(viewport.north()) - mercator(viewport.south());
         double size = MIN_CELL_DEGREES;
-        while ((viewport.width() / size + 3) * (height / size + 2) > MAX) {
+        while ((viewport.width() / size + 3) * (height / size + 2) > MAX_CELLS) {
             size *= 2;
         }
         return size;

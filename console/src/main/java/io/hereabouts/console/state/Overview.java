@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.map.Clusters;
-import io.hereabouts.console.map.MarkerPoint;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.avro.StatePayload;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +77,7 @@ record Overview(
                 .put("entities", entities)
                 .put("silent", silent)
                 .put("matches", matches);
-        write(listed.stream().map(row -> new Markers.Marker(row, 1)).toList(), answer.putArray("list"));
+        write(listed.stream().map(Markers.Marker::of).toList(), answer.putArray("list"));
         write(viewport == null ? List.of() : Markers.of(visible, viewport), answer.putArray("markers"));
         if (viewport == null) {
             answer.putPOJO("densest", densest(visible));
@@ -123,7 +122,7 @@ record Overview(
             ObjectNode feature = hasPayloads
                     ? StateFeatures.of(row, OptionalDouble.empty())
                     : StateFeatures.withoutPayloads(row, OptionalDouble.empty());
-            feature.putPOJO("geometry", row.hasPlace() ? MarkerPoint.of(row.geometry()) : null);
+            feature.putPOJO("geometry", marker.point());
             feature.withObjectProperty("properties").put("name", name(row)).put("count", marker.count());
             features.add(feature);
         }

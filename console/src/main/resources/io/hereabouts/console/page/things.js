@@ -16,6 +16,8 @@ export const MOVE_MILLIS = 1000;
 const MAX_THINGS = 20_000;
 const MAX_FIELDS = 100;
 const TRAIL = 8;
+const FONT = '600 11px Inter, system-ui, sans-serif';
+const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
 
 /** The map has at most one label for so many square pixels. */
 const AREA_PER_LABEL = 20_000;
@@ -125,7 +127,7 @@ export function thingAt([x, y]) {
     let least = matchMedia('(pointer: coarse)').matches ? 20 : 11;
     for (const thing of shown()) {
         const [left, top] = toPixel(between(thing, progress(thing)));
-        const distance = Math.hypot(left - x, top - y) - (thing.isVehicle ? 2 : 0);
+        const distance = Math.hypot(left - x, top - y) - (thing.count > 1 ? 8 : thing.isVehicle ? 2 : 0);
         if (distance <= least) [nearest, least] = [thing, distance];
     }
     return nearest;
@@ -161,18 +163,18 @@ function paint() {
         const part = isCrowded || calm.matches ? 1 : progress(thing);
         const [x, y] = toPixel(between(thing, part));
         if (part < 1) schedule();
-        paintMarker(thing, x, y, part, isCrowded, scale);
+        if (thing.count > 1) paintGroup(thing, x, y);
+        else paintMarker(thing, x, y, part, isCrowded, scale);
         return { thing, x, y };
     });
     if (state.labels && !isPlain()) paintLabels(markers, isCrowded);
 }
 
 function paintMarker(thing, x, y, part, isCrowded, scale) {
-    const { id, count, heading, isSilent, isVehicle } = thing;
+    const { id, heading, isSilent, isVehicle } = thing;
     context.fillStyle = context.strokeStyle = colourOf(thing);
     if (id === state.entity) disc(x, y, 18, 0.25);
-    if (count > 1) disc(x, y, 4 + 1.6 * Math.log2(count), 0.25);
-    else if (heading != null) trail(thing.trail.slice(isCrowded ? -3 : 0), x, y, isCrowded ? 1 : 3);
+    if (heading != null) trail(thing.trail.slice(isCrowded ? -3 : 0), x, y, isCrowded ? 1 : 3);
     else if (part < 1) disc(x, y, 5 + 10 * part, 0.4 * (1 - part));
 
     if (isSilent) {
@@ -182,14 +184,29 @@ function paintMarker(thing, x, y, part, isCrowded, scale) {
     } else if (isCrowded) {
         disc(x, y, 2.5, 1);
     } else {
-        if (heading != null && count === 1) arrow(x, y, heading, scale);
+        if (heading != null) arrow(x, y, heading, scale);
         else disc(x, y, (isVehicle ? 6.5 : 4.5) * scale, 1);
         Object.assign(context, { strokeStyle: colour('surface'), lineWidth: 1.5 * scale, lineJoin: 'round' }).stroke();
     }
 }
 
-function labelOf({ id, name, time, value, isSilent, count }) {
-    if (count > 1) return number(count);
+/** A marker that several entities share shows their number, and has a red ring if one of them is silent. */
+function paintGroup(group, x, y) {
+    const radius = groupRadius(group.count);
+    context.fillStyle = colourOf(group);
+    disc(x, y, radius, 0.85);
+    Object.assign(context, { strokeStyle: colour(group.isSilent ? 'bad' : 'surface'), lineWidth: 2 }).stroke();
+    if (radius < 10) return;
+    const text = COMPACT.format(group.count);
+    Object.assign(context, { globalAlpha: 1, fillStyle: colour('surface'), font: FONT, textBaseline: 'middle' });
+    context.fillText(text, x - context.measureText(text).width / 2, y + 0.5);
+}
+
+/** A map has up to 600 groups, which must not overlap much on a small screen. */
+const groupRadius = (count) =>
+    Math.min(9 + 3 * Math.log10(count), Math.sqrt((frame.size[0] * frame.size[1]) / 600) / 2);
+
+function labelOf({ id, name, time, value, isSilent }) {
     const title = name ?? id;
     return [
         title.length > 32 ? `${title.slice(0, 31)}…` : title,
@@ -211,11 +228,11 @@ function paintLabels(markers, isCrowded) {
     const least = isCrowded ? 3 : frame.resolution < 2.5 || markers.length <= 30 ? 0 : 1;
     const wanted = markers
         .filter(({ x, y }) => x > 0 && x < frame.size[0] && y > 9 && y < frame.size[1] - 9)
-        .filter(({ thing }) => rank(thing) >= least || (thing.count > 1 && !isCrowded))
+        .filter(({ thing }) => thing.count === 1 && rank(thing) >= least)
         .sort((a, b) => rank(b.thing) - rank(a.thing) || (a.thing.id < b.thing.id ? -1 : 1));
     const taken = [...controlBoxes(), ...wanted.map(({ x, y }) => [x - 5, y - 5, x + 5, y + 5])];
     const limit = taken.length + (frame.size[0] * frame.size[1]) / AREA_PER_LABEL;
-    Object.assign(context, { font: '600 11px Inter, system-ui, sans-serif', textBaseline: 'middle' });
+    Object.assign(context, { font: FONT, textBaseline: 'middle' });
     for (const { thing, x, y } of wanted) {
         const text = labelOf(thing);
         const width = context.measureText(text).width + 10;

@@ -55,7 +55,7 @@ class OverviewTest {
         JsonNode markers =
                 overview("", false, new BoundingBox(179.5, 0, -179, 1), 0, true).path("markers");
 
-        assertThat(markers).hasSizeBetween(Markers.MAX / 8, Markers.MAX);
+        assertThat(markers).hasSizeBetween(Markers.MAX_CELLS / 8, Markers.MAX_CELLS);
         assertThat(markers.valueStream()
                         .mapToInt(marker -> marker.at("/properties/count").asInt())
                         .sum())
