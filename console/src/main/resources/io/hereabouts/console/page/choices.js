@@ -1,6 +1,7 @@
 // The list of the entities at a place, from which the user chooses one.
 
 import { $, closer, fill, h } from './dom.js';
+import { update } from './state.js';
 
 /** A button for each of the entities `{id, name, category}`, which passes its id to `chosen`. */
 export const choices = (entities, chosen) =>
@@ -23,6 +24,8 @@ export function choose(entities, chosen) {
     };
     if (entities.length === 1) chosen(entities[0].id);
     if (entities.length <= 1) return;
+    // the question takes the place of an entity's card
+    update({ entity: '' });
     fill($('inspector'), h('div.row', h('h2', 'Which one?'), closer('Close', close)), choices(entities, done));
     $('inspector').focus({ preventScroll: true });
 }

@@ -63,7 +63,7 @@ function renderEdges({ edges, fieldEdges }) {
             ([reason, total]) => total && drops.set(reason, (drops.get(reason) ?? 0) + total),
         );
     }
-    fill(
+    patch(
         $('edges'),
         table(edges, 'No edge has a lease. Start one with "hereabouts edge".', {
             Edge: (edge) => edge.id,
@@ -79,7 +79,7 @@ function renderEdges({ edges, fieldEdges }) {
         }),
         edges.flatMap(({ id, reasons }) => reasons.map((reason) => h('p.warning', `${id}: ${reason}`))),
     );
-    fill(
+    patch(
         $('field-edges'),
         table(fieldEdges, 'None has reported to an edge.', {
             Edge: (edge) => edge.id,
@@ -88,7 +88,7 @@ function renderEdges({ edges, fieldEdges }) {
             Backlog: 'backlog',
         }),
     );
-    fill(
+    patch(
         $('drops'),
         table(
             [...drops].map(([reason, total]) => ({ reason, total, rate: rate(`drop ${reason}`, total) })),
@@ -99,7 +99,7 @@ function renderEdges({ edges, fieldEdges }) {
 }
 
 function renderRouters(group) {
-    fill(
+    patch(
         $('routers'),
         table(group.routers, 'None is running. Start one with "hereabouts router".', {
             Host: (router) => h('span', { title: router.id }, router.host),
@@ -117,7 +117,7 @@ async function refreshCluster() {
     patch($('operations-error'), failure && `${failure.message} Trying again; what is shown may be old.`);
     if (cluster.value) renderEdges(cluster.value);
     if (group.value) renderRouters(group.value);
-    fill(
+    patch(
         $('figures'),
         figures({
             Connections: sum(edges, 'connections'),
@@ -136,11 +136,11 @@ async function listClients(signal) {
     const { total, clients, unreachable } = await get('clients', asked, signal);
     if (asked.q !== query().q || asked.offset !== offset) return;
     if (offset > 0 && offset >= total) return turnTo(0);
-    fill(
+    patch(
         $('clients-error'),
         unreachable.length > 0 && `The clients of ${unreachable.join(', ')} are missing; see Edges above.`,
     );
-    fill(
+    patch(
         $('clients'),
         table(
             clients,
