@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
 import java.io.File;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,10 +116,11 @@ final class Browser implements AutoCloseable {
     }
 
     /** Drops a file on the page by Chromium's own drag events, as from a file manager. */
-    void drop(Path file) {
+    void drop(Path file) throws IOException {
         Point at = pixel(0, 0);
-        Map<String, Object> data = Map.of(
-                "items", List.of(), "files", List.of(file.toAbsolutePath().toString()), "dragOperationsMask", 1);
+        // Chromium refuses to read a path that has "..".
+        Map<String, Object> data =
+                Map.of("items", List.of(), "files", List.of(file.toRealPath().toString()), "dragOperationsMask", 1);
         for (String type : List.of("dragEnter", "dragOver", "drop")) {
             driver.executeCdpCommand(
                     "Input.dispatchDragEvent", Map.of("type", type, "x", at.x, "y", at.y, "data", data));

@@ -8,6 +8,7 @@ import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -84,7 +85,7 @@ class OwnCityIT {
         }
     }
 
-    private static void importStops(Browser browser, Path stops) {
+    private static void importStops(Browser browser, Path stops) throws IOException {
         browser.drop(stops);
         browser.sees("#import", "stop_lon", "Import 2,657 entities", "Nothing changes until");
         browser.type("#import [aria-label=Category]", "site/stop");

@@ -88,6 +88,15 @@ async function preview(job, signal) {
 
 const toFeature = (geometry) => new ol.Feature(geoJson.readGeometry(geometry));
 
+/** Reads a part before it is sent, because `fetch` would report an unreadable file as a failure of the network. */
+async function partOf(file, offset) {
+    try {
+        return new Blob([await file.slice(offset, offset + PART_BYTES).arrayBuffer()]);
+    } catch {
+        throw new Error(`The browser cannot read ${file.name}. It may be a directory, or have been changed or moved.`);
+    }
+}
+
 function open(files) {
     if (files.length === 0) return;
     if (current?.isImporting) {
@@ -108,7 +117,7 @@ function open(files) {
         job.path = `uploads/${(await post('uploads', { name: file.name, size: file.size }, signal)).id}`;
         for (let offset = 0; offset < file.size; offset += PART_BYTES) {
             showProgress({ step: 'receiving', done: offset / file.size });
-            await send('PATCH', `${job.path}?offset=${offset}`, file.slice(offset, offset + PART_BYTES), signal);
+            await send('PATCH', `${job.path}?offset=${offset}`, await partOf(file, offset), signal);
         }
         await preview(job, signal);
     });
