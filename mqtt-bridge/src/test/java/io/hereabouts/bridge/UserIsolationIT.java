@@ -84,6 +84,7 @@ class UserIsolationIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveRetainedMemoryToOtherUsersOnEveryEdge() {
         MqttTestClient alice = client(secured.edge, "filler", "alice").connect();
         MqttTestClient testator = connectWithWill(

@@ -83,6 +83,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldWriteWhatCameWhileTheSinkWasStoppedAndReportWhatKafkaHasDeleted() throws Exception {
         ChildProcess sink = stack.start("sink", "-t", "stopped/#", "--to", "stopped", "--create");
         sink.terminate(TIMEOUT);

@@ -259,6 +259,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldLetANeighborhoodFollowWhatIsDrawnReshapedAndDeleted() {
         logIn("admin", "World");
         browser.press("#draw", "Polygon");

@@ -180,6 +180,7 @@ class EdgeKillIT {
 
     /** Twenty devices each come from a killed edge, from a running edge, and from the edge that they reconnect to. */
     @Test
+    @Tag("slow")
     void shouldShowDevicesAsOnlineThatReconnectAtOnce() throws Exception {
         ChildProcess victim = edge("victim", 0);
         int target = inProcess("target").port();
