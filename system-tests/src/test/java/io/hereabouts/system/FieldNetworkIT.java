@@ -14,6 +14,7 @@ import io.hereabouts.field.FieldStatus;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.overlay.transport.GroupKeys;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
@@ -145,6 +146,14 @@ class FieldNetworkIT {
                 List.of(gateways).contains(host) ? uplinks : List.of()));
     }
 
+    /** The sum of the watermarks that the ordinary edges have stored for all uploads. */
+    private long storedUploads() {
+        StoredSessions stored = StoredSessions.read(stack.kafka.kafka, stack.kafka.topics, client -> false);
+        return stored.uploadTimes()
+                .mapToLong(each -> stored.uploaded(each.getKey()))
+                .sum();
+    }
+
     private void publishAt(List<Integer> hosts) {
         for (int host : hosts) {
             List<String> payloads = numbered(host + ":" + published.size() + ":", EACH);
@@ -252,9 +261,13 @@ class FieldNetworkIT {
         arrange((a, b) -> a + b == 7 && Math.abs(a - b) == 1, 0);
         publishAt(List.of(3));
         awaitAll(clientOf(4), List.of(3));
+        long before = storedUploads();
         arrange((a, b) -> false, 0, 4);
         awaitAll(office, List.of(3));
 
+        // Host 3 uploads to the other ordinary edge, which knows of the courier's upload only by the watermark in
+        // Kafka.
+        await().atMost(TIMEOUT).until(() -> storedUploads() >= before + EACH);
         awaitStatus(4, status -> status.journal().backlog() == 0);
         arrange((a, b) -> false, 0, 3);
         publishAt(List.of(3));
