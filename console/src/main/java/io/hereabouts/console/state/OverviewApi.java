@@ -53,6 +53,9 @@ public final class OverviewApi {
     /** Each overview scans the whole state. This leaves processors to an edge in the same process. */
     private final Shares scans = new Shares("overviews of the state", 4, Duration.ofSeconds(5));
 
+    /** A search of the events can look up 10,000 geofences. This leaves database connections to a resolver. */
+    private final Shares eventSearches = new Shares("searches of the events", 4, Duration.ofSeconds(5));
+
     public OverviewApi(LatestState state, RecentEvents events, WorldModel world) {
         this.state = state;
         this.events = events;
@@ -61,7 +64,11 @@ public final class OverviewApi {
 
     public void addTo(Routes routes) {
         routes.add(HandlerType.GET, "/api/overview", Permission.READ_STATE, this::overview);
-        routes.add(HandlerType.GET, "/api/events", Permission.READ_STATE, this::events);
+        routes.add(
+                HandlerType.GET,
+                "/api/events",
+                Permission.READ_STATE,
+                request -> eventSearches.call(request.caller().owner(), () -> events(request)));
     }
 
     private Object overview(Request request) throws Exception {
