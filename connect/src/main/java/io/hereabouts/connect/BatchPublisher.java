@@ -2,6 +2,7 @@ package io.hereabouts.connect;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.replay.BadLineException;
+import io.hereabouts.replay.PublicationSink;
 import io.hereabouts.replay.PublicationSink.SinkFailedException;
 import io.hereabouts.replay.RecordMapper;
 import io.hereabouts.replay.kafka.EntityCheckingSink;
@@ -74,8 +75,7 @@ final class BatchPublisher implements AutoCloseable {
     private final Deque<ConsumerRecord<byte[], byte[]>> unmapped = new ArrayDeque<>();
     private final List<RecordMapper.Mapped> good = new ArrayList<>();
     private final List<Bad> bad = new ArrayList<>();
-    private @Nullable EntityCheckingSink publications;
-    private boolean hasCheckedEntities;
+    private @Nullable PublicationSink publications;
 
     BatchPublisher(SourceConfig config, StackSettings settings, MeterRegistry metrics) throws InvalidSettingsException {
         this.kafka = Settings.kafka(settings);
@@ -165,7 +165,11 @@ final class BatchPublisher implements AutoCloseable {
      */
     private void writePublications() throws SinkFailedException, InterruptedException {
         if (publications == null) {
-            publications = new EntityCheckingSink(KafkaPublicationSink.open(kafka, topics, located), kafka, topics);
+            publications = new EntityCheckingSink(
+                    KafkaPublicationSink.open(kafka, topics, located),
+                    kafka,
+                    topics,
+                    warning -> LOG.warn("The source may have a wrong mapping: {}", warning));
         }
         try {
             for (RecordMapper.Mapped each : good) {
@@ -180,11 +184,6 @@ final class BatchPublisher implements AutoCloseable {
             publications.close();
             publications = null;
             throw e;
-        }
-        // Only the first batch is checked, because the check reads the whole Kafka topic of the world model.
-        if (!hasCheckedEntities && !good.isEmpty()) {
-            hasCheckedEntities = true;
-            publications.warning().ifPresent(warning -> LOG.warn("In the source's first records, {}", warning));
         }
         published.increment(good.size());
         withoutFix.increment(

@@ -300,7 +300,7 @@ class CommandsIT {
         CommandResult replayed = kafka("replay", path("readings.csv"), "--mapping", path("prefixed.json"));
 
         assertThat(replayed.code()).isZero();
-        assertThat(replayed.err()).contains("warning: none of the entities", "'sensor/d2'", "'d2'");
+        assertThat(replayed.err()).contains("warning: none of the first published entities", "'sensor/d2'", "'d2'");
     }
 
     @Test

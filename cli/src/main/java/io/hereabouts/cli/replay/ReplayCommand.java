@@ -34,7 +34,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -119,10 +118,7 @@ public final class ReplayCommand implements Callable<Integer> {
         Thread self = Thread.currentThread();
         ShutdownHook shutdown = ShutdownHook.onSignal(self::interrupt);
         try (PublicationSink sink = sink(config.mapping())) {
-            UnknownEntityWarning unknown = new UnknownEntityWarning(
-                    () -> sink instanceof EntityCheckingSink checking ? checking.warning() : Optional.empty(),
-                    spec.commandLine().getErr());
-            ReplayReport report = run(config, sink, unknown);
+            ReplayReport report = run(config, sink);
             print(report);
             if (report.sent() == 0 && report.outside() > 0) {
                 spec.commandLine()
@@ -130,7 +126,7 @@ public final class ReplayCommand implements Callable<Integer> {
                         .println("note: no valid row is between --from and --to; the other rows have times from "
                                 + report.firstOutside() + " to " + report.lastOutside());
             }
-            unknown.onEnd();
+            awaitEntityCheck(sink);
             boolean nothingGood = report.sent() == 0 && report.bad() > 0;
             return nothingGood || report.refusedInAll() > 0 ? 1 : 0;
         } catch (ReplayFailedException e) {
@@ -160,22 +156,26 @@ public final class ReplayCommand implements Callable<Integer> {
         }
     }
 
-    private ReplayReport run(ReplayConfig config, PublicationSink sink, UnknownEntityWarning unknown)
-            throws ReplayFailedException, InputException {
-        try (ReplayProgressBar bar =
-                new ReplayProgressBar(spec.commandLine().getErr(), sent -> unknown.onSent(sent, System.nanoTime()))) {
+    private ReplayReport run(ReplayConfig config, PublicationSink sink) throws ReplayFailedException, InputException {
+        try (ReplayProgressBar bar = new ReplayProgressBar(spec.commandLine().getErr())) {
             return Replay.run(config, sink, PaceClock.SYSTEM, bar, new SimpleMeterRegistry());
         } catch (ReplayFailedException e) {
             // The warning is also printed after Ctrl-C. Users stop a slow replay when no message arrives, and unknown
             // entities may be the reason.
             if (e.getCause() instanceof InterruptedException) {
-                unknown.onEnd();
+                awaitEntityCheck(sink);
             }
             throw e;
         } catch (InvalidFileException e) {
             throw new InputException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new InputException("cannot be read or written: " + e);
+        }
+    }
+
+    private static void awaitEntityCheck(PublicationSink sink) {
+        if (sink instanceof EntityCheckingSink checking) {
+            checking.awaitCheck();
         }
     }
 
@@ -192,7 +192,11 @@ public final class ReplayCommand implements Callable<Integer> {
                     Settings.kafka(settings),
                     Settings.topics(settings),
                     settings.edge().locateEntities().orElse(List.of()));
-            return new EntityCheckingSink(sink, Settings.kafka(settings), Settings.topics(settings));
+            PrintWriter err = spec.commandLine().getErr();
+            return new EntityCheckingSink(sink, Settings.kafka(settings), Settings.topics(settings), warning -> {
+                err.println("warning: " + warning);
+                err.flush();
+            });
         }
         for (String useless : List.of("--kafka", "--set", "--config")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(useless)) {

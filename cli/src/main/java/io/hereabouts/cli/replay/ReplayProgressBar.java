@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.LongConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarStyle;
 
@@ -21,17 +20,10 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
     private static final int WARNINGS_SHOWN = 3;
 
     private final PrintWriter err;
-    private final LongConsumer onSent;
     private final ProgressBar bar;
     private final Map<String, Integer> printed = new HashMap<>();
 
-    /**
-     * Creates the bar.
-     *
-     * @param onSent receives the number of publications sent so far, after each publication
-     */
-    ReplayProgressBar(PrintWriter err, LongConsumer onSent) {
-        this.onSent = onSent;
+    ReplayProgressBar(PrintWriter err) {
         this.err = err;
         this.bar = Terminal.progressBar(err, "rows", 1)
                 .setTaskName("replay")
@@ -66,7 +58,6 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
 
     @Override
     public void sent(long sent, long eventTime) {
-        onSent.accept(sent);
         bar.stepTo(sent);
         // After the first 1,000 rows, only every 1,000th row updates the time, because formatting is slow.
         if (sent < 1_000 || sent % 1_000 == 0) {

@@ -15,7 +15,7 @@ class ReplayProgressBarTest {
 
     @Test
     void shouldPrintLinesWithoutATerminal() {
-        try (ReplayProgressBar bar = new ReplayProgressBar(new PrintWriter(err), sent -> {})) {
+        try (ReplayProgressBar bar = new ReplayProgressBar(new PrintWriter(err))) {
             bar.sent(7, Instant.parse("2024-03-01T10:00:00Z").toEpochMilli());
 
             await().atMost(Duration.ofSeconds(20))
@@ -26,7 +26,7 @@ class ReplayProgressBarTest {
 
     @Test
     void shouldPrintNothingAboutAShortReplay() {
-        try (ReplayProgressBar bar = new ReplayProgressBar(new PrintWriter(err), sent -> {})) {
+        try (ReplayProgressBar bar = new ReplayProgressBar(new PrintWriter(err))) {
             bar.sent(7, 0);
         }
         assertThat(err.toString()).isEmpty();

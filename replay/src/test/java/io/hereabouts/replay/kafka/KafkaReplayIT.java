@@ -113,7 +113,7 @@ class KafkaReplayIT {
             try (var sink = KafkaPublicationSink.open(kafka.connection(), kafka.topics, List.of(Category.of("*")))) {
                 Replay.run(
                         ReplayConfig.of(List.of(file), mapping),
-                        new EntityCheckingSink(sink, kafka.connection(), kafka.topics),
+                        new EntityCheckingSink(sink, kafka.connection(), kafka.topics, warning -> {}),
                         PaceClock.SYSTEM,
                         ReplayProgress.SILENT,
                         new SimpleMeterRegistry());
