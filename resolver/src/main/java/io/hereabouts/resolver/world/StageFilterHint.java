@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * A hint for the author of a descriptor that a stage is empty only because of its filter. Unlike a
@@ -22,8 +21,11 @@ public final class StageFilterHint {
     /** The number of entities whose properties are searched for a spelling suggestion. */
     private static final int MAX_COMPARED = 1_000;
 
-    /** A string literal of 3 to 100 characters without escapes, on the right side of {@code ==}. */
-    private static final Pattern COMPARED_TEXT = Pattern.compile("==\\s*(['\"])([^'\"\\\\]{3,100})\\1");
+    /** The shortest literal that gets a suggestion. A shorter one would resemble almost any value. */
+    private static final int MIN_LITERAL_LENGTH = 3;
+
+    /** The longest literal that gets a suggestion, because comparing two spellings takes quadratic time. */
+    private static final int MAX_LITERAL_LENGTH = 100;
 
     private StageFilterHint() {}
 
@@ -46,7 +48,7 @@ public final class StageFilterHint {
                                 + (rejected.size() == 1
                                         ? "the only candidate"
                                         : "all " + rejected.size() + " candidates")
-                                + suggestion(filter, rejected, world));
+                                + suggestion(EntityFilter.compile(filter), rejected, world));
             }
         }
         return Optional.empty();
@@ -74,9 +76,9 @@ public final class StageFilterHint {
     }
 
     /** Suggests a property value that is spelled like a text in the filter. Returns an empty string if none is. */
-    private static String suggestion(String filter, List<EntityId> rejected, WorldModel world)
+    private static String suggestion(EntityFilter filter, List<EntityId> rejected, WorldModel world)
             throws WorldUnavailableException {
-        Set<String> names = EntityFilter.compile(filter).propertiesRead();
+        Set<String> names = filter.propertiesRead();
         Set<String> values = new TreeSet<>();
         world.entities(
                 rejected.subList(0, Math.min(rejected.size(), MAX_COMPARED)),
@@ -85,10 +87,8 @@ public final class StageFilterHint {
                         values.add(value);
                     }
                 }));
-        return Spelling.didYouMean(COMPARED_TEXT
-                .matcher(filter)
-                .results()
-                .map(literal -> literal.group(2))
+        return Spelling.didYouMean(filter.comparedStrings().stream()
+                .filter(text -> text.length() >= MIN_LITERAL_LENGTH && text.length() <= MAX_LITERAL_LENGTH)
                 .filter(text -> !values.contains(text))
                 .findFirst()
                 .flatMap(text -> Spelling.nearest(text, values, Math.min(2, text.length() / 2))));

@@ -2,6 +2,7 @@ package io.hereabouts.schemas.expression;
 
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -64,6 +65,11 @@ public final class EntityFilter {
     /** Returns the names of the properties whose values the filter reads. */
     public Set<String> propertiesRead() {
         return compiled.propertiesRead();
+    }
+
+    /** Returns the string literals that the filter compares with {@code ==}. Takes about a millisecond. */
+    public List<String> comparedStrings() {
+        return LANGUAGE.comparedStrings(expression);
     }
 
     private static Map<String, ?> variables(String id, Map<String, String> properties) {

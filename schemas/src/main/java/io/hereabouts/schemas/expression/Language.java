@@ -288,8 +288,22 @@ final class Language {
      * because syntax trees are too large to keep for such a rare request.
      */
     String describeOperands(String expression, CelVariableResolver values) {
+        return Operands.describe(syntaxTree(expression).getExpr(), variables, values);
+    }
+
+    /** Returns the string literals that a valid expression compares with {@code ==}. Compiles the expression again. */
+    List<String> comparedStrings(String expression) {
+        return callsOf("_==_", syntaxTree(expression)).stream()
+                .flatMap(call -> call.args().stream())
+                .map(CelExpr::constantOrDefault)
+                .filter(constant -> constant.getKind() == CelConstant.Kind.STRING_VALUE)
+                .map(CelConstant::stringValue)
+                .toList();
+    }
+
+    private CelAbstractSyntaxTree syntaxTree(String validExpression) {
         try {
-            return Operands.describe(cel.compile(expression).getAst().getExpr(), variables, values);
+            return cel.compile(validExpression).getAst();
         } catch (CelValidationException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
