@@ -432,18 +432,22 @@ class RetainedIT {
                     .forEach(CompletableFuture::join);
             AtomicBoolean stopped = new AtomicBoolean();
             var traffic = Background.run(() -> {
-                while (!stopped.get()) {
+                for (int version = 0; !stopped.get(); version++) {
                     publisher.send(plain("all/0", 0, "live", false)).join();
-                    publisher.send(plain("all/1", 1, "changing", true)).join();
+                    publisher.send(plain("all/1", 1, "v" + version, true)).join();
                 }
             });
             try {
                 for (int qos = 0; qos <= 1; qos++) {
-                    String command =
-                            "mosquitto_sub --retained-only -t all/# -W 30 -F %t -q " + qos + " -p " + edges.westPort();
-                    assertThat(outputOf(List.of(command.split(" "))))
-                            .hasSize(1_200)
-                            .doesNotHaveDuplicates();
+                    String command = "mosquitto_sub --retained-only -t all/# -W 30 -F %t=%p -q " + qos + " -p "
+                            + edges.westPort();
+                    List<String> received = outputOf(List.of(command.split(" ")));
+
+                    // A value of all/1 that is retained during the SUBSCRIBE may follow the value that it replaces.
+                    assertThat(received).doesNotHaveDuplicates().anyMatch(line -> line.startsWith("all/1="));
+                    assertThat(received)
+                            .filteredOn(line -> !line.startsWith("all/1="))
+                            .hasSize(1_199);
                 }
             } finally {
                 stopped.set(true);
