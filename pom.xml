@@ -56,6 +56,8 @@
     <!-- The directory of the public data sets. A test that needs a missing data set is skipped. -->
     <hereabouts.data>${maven.multiModuleProjectDirectory}/../shared/data</hereabouts.data>
     <skipITs>false</skipITs>
+    <!-- To save time, Error Prone and NullAway analyze the tests only in the profile "full". -->
+    <errorprone.excluded.paths>.*/(target/generated-.*|src/test)/.*</errorprone.excluded.paths>
     <!-- Jazzer instruments classes only while it fuzzes, because that would slow down the other tests in the JVM. -->
     <fuzzing>false</fuzzing>
     <!-- In the profile "full", JaCoCo sets this property to the option that loads its agent. -->
@@ -408,7 +410,7 @@
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.excluded.paths} -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -488,6 +490,7 @@
       <properties>
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>7200</it.timeout.seconds>
+        <errorprone.excluded.paths>.*/target/generated-.*/.*</errorprone.excluded.paths>
         <test.jvm.tuning>-XX:MarkSweepDeadRatio=0</test.jvm.tuning>
         <it.jvm.tuning/>
       </properties>

@@ -67,6 +67,7 @@ class DeliveryIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeTheTimeInKafkaOffTheExpiry() {
         pipeline.define(N, "x");
         MqttTestClient client = stack.client(edge(100, 1_000), "c");
@@ -278,6 +279,7 @@ class DeliveryIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldQueueABurstOfPlainMessages() {
         Edge edge = stack.edge("e");
         offlineSubscriber(edge);
@@ -363,6 +365,7 @@ class DeliveryIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldBoundTheBufferOfASlowConsumerAndCountTheDrops() {
         pipeline.define(N, "x");
         Edge edge = edge(10, 50);
@@ -441,6 +444,7 @@ class DeliveryIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepTwoEdgesOfOneJvmApart() {
         pipeline.define(N, "x");
         Edge first = stack.edge("first");

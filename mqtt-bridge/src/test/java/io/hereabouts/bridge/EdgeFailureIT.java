@@ -15,9 +15,11 @@ import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how an edge reacts when one of its threads throws or is stuck, and when a stored session exceeds a limit. */
+@Tag("slow")
 class EdgeFailureIT {
 
     private final EdgeStack stack = new EdgeStack();

@@ -32,6 +32,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -91,6 +92,7 @@ class SubscribeIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseWhatIsNotActiveInTimeAndLeaveNothing() {
         pipeline.silentFor.add(N1);
         MqttTestClient client = stack.client(edge(Duration.ofSeconds(1)), "c");
@@ -103,6 +105,7 @@ class SubscribeIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotLetTheKeepAliveRunOutWhileItWaits() {
         pipeline.silentFor.add(N1);
         MqttTestClient client =
@@ -115,6 +118,7 @@ class SubscribeIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveNothingOfAClientThatGoesWhileItWaits() {
         pipeline.silentFor.add(N1);
         MqttTestClient client = stack.client(edge(Duration.ofSeconds(3)), "c");
@@ -264,6 +268,7 @@ class SubscribeIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepAPersistentPlainSessionServedUntilItEnds() {
         Edge edge = edge(Duration.ofSeconds(60));
         MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
@@ -280,6 +285,7 @@ class SubscribeIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepANeighborhoodForAnOfflineSessionUntilItEnds() {
         Edge edge = edge(Duration.ofSeconds(60));
 
@@ -337,6 +343,7 @@ class SubscribeIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void shouldKnowASessionThatEndedJustBeforeItsClientCameBack(End end) {
         Edge edge = edge(Duration.ofSeconds(60));
 
@@ -361,6 +368,7 @@ class SubscribeIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseAPlainSubscriptionThatNoRouterConfirms() {
         pipeline.sendApplied = false;
         Edge edge = edge(Duration.ofSeconds(1));

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what a user can take from other users, learn about the world model, and keep after a revocation. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class UserIsolationIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
@@ -84,7 +85,6 @@ class UserIsolationIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldLeaveRetainedMemoryToOtherUsersOnEveryEdge() {
         MqttTestClient alice = client(secured.edge, "filler", "alice").connect();
         MqttTestClient testator = connectWithWill(
@@ -113,7 +113,6 @@ class UserIsolationIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldLeaveConnectionsToOtherUsers() {
         Edge small = open(secured.another(
                 "small",
@@ -275,7 +274,6 @@ class UserIsolationIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldAuthorizeWillsOnTheEdgeThatAdoptsThem() {
         MqttTestClient reader = willReader();
         double revoked = revokedWills();

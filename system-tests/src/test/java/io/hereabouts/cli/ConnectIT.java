@@ -57,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests sink and source processes that connect a user's Kafka topics with a running stack. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class ConnectIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -82,7 +83,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldWriteWhatCameWhileTheSinkWasStoppedAndReportWhatKafkaHasDeleted() throws Exception {
         ChildProcess sink = stack.start("sink", "-t", "stopped/#", "--to", "stopped", "--create");
         sink.terminate(TIMEOUT);
@@ -118,7 +118,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldWarnOfASourceWhoseIdsTheWorldDoesNotKnow() throws Exception {
         stack.create("unknown-ids", 1, Map.of());
         stack.produce(List.of(record("unknown-ids", null, "sensor/d1", "{}")));
@@ -127,12 +126,11 @@ class ConnectIT {
 
         awaitMetric(source, "hereabouts_source_published_total", 1);
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(source.output())
-                .contains("none of the entities is in the world model", "'sensor/d1'", "'d1'"));
+                .contains("none of the first published entities is in the world model", "'sensor/d1'", "'d1'"));
     }
 
     /** The system property {@code sink.backlog} sets another number of publications. */
     @Test
-    @Tag("slow")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldWriteTwoMillionPublicationsThatCameWhileTheSinkWasStopped() throws Exception {
         int count = Integer.getInteger("sink.backlog", 2_000_000);
@@ -154,7 +152,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     @Tag("real-data")
     void shouldWriteTheShareOfANeighborhoodFromKcatToKcat() throws Exception {
         Path data = PublishedData.require("world");
@@ -230,7 +227,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldSendBadRecordsToDeadLettersAndGoOn() throws Exception {
         stack.create("bad.in", 1, Map.of());
         stack.create("bad.out", 1, Map.of("max.message.bytes", "2000"));
@@ -262,7 +258,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldEndCyclesButLetNoHeaderHideARecordFromASink() throws Exception {
         stack.create("audit.in", 1, Map.of());
         stack.create("audit.out", 1, Map.of());
@@ -280,7 +275,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotWriteToItsOwnInput() throws Exception {
         stack.create("loop", 1, Map.of());
         ChildProcess sink = sink("loop", "--to", "loop");
@@ -295,7 +289,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldWriteEnvelopesAndKeepTheEventTimeOfWhatWasQueued() throws Exception {
         ChildProcess json = stack.start(
                 "sink",
@@ -343,7 +336,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldWriteOnlyTheSubscriptionThatItWasLastStartedWith() throws Exception {
         String[] sink = {"sink", "--to", "changing", "--create", "-t", "old/#", "--content-filter", "payload.n > 0"};
         ChildProcess first = stack.start(sink);
@@ -375,7 +367,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldSubscribeAgainWhenTheEdgeHasLostItsSession() throws Exception {
         try (FaultProxy proxy = FaultProxy.to("127.0.0.1", stack.mqttPort())) {
             ChildProcess sink = sink("lost", "--to", "lost", "--create", "-p", String.valueOf(proxy.port()));
@@ -395,7 +386,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldRewindOnceForEachSince() throws Exception {
         stack.create("history", 1, Map.of("retention.ms", "-1"));
         stack.produce(IntStream.of(1, 2, 3)
@@ -425,7 +415,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     @Tag("chaos")
     void shouldLoseNothingThroughKillsAndAPartitionExpansion() throws Exception {
         stack.create("chaos.in", 3, Map.of());
@@ -494,7 +483,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldSayWhyItCannotStart() throws Exception {
         String mapping = mapping("any");
         assertFails(

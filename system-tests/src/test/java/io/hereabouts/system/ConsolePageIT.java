@@ -343,6 +343,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotLetTheJsonOfALinkSetPropertiesOfElements() {
         logIn("admin", "Build");
         browser.type(
@@ -351,6 +352,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSubscribeByALinkOnlyAfterAClick() {
         logIn("admin", "Live");
         browser.follow("about:blank");
@@ -365,6 +367,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindAClientAndDisconnectIt() {
         MqttTestClient client = started.add(MqttTestClient.builder(port, MARKUP)
                 .credentials("guest", "secret")

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,7 @@ class EventsIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldFollowASessionBetweenFieldEdges() throws Exception {
         int one = Ports.free();
         int other = Ports.free();
@@ -117,6 +119,7 @@ class EventsIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSurviveTheRestartOfAFieldEdge() throws Exception {
         int port = stack.launch("alone").port();
         enterAndLeave("alone", port, stack.client(port, "bus"));

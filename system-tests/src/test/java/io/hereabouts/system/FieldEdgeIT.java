@@ -381,6 +381,7 @@ class FieldEdgeIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldLoseOnlyTheDamagedMessageOfABacklogAndReportIt() throws Exception {
         MqttTestClient office = stack.subscriber(west, "damaged");
         List<String> expected = new ArrayList<>(numbered("reading-", 300));
@@ -457,6 +458,7 @@ class FieldEdgeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"replicate", "mft"})
+    @Tag("slow")
     void shouldLetAClientMoveBetweenTwoEdgesWithWhatItMissed(String protocol) throws Exception {
         int one = Ports.free();
         int other = Ports.free();

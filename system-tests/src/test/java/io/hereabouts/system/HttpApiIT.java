@@ -421,6 +421,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndStreamsWithLogoutAndWithTheirUser() throws Exception {
         ApiClient leaver = as("leaver");
         String cookie = leaver.send("POST", "session", "{'user':'leaver','password':'secret'}")
@@ -443,6 +444,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldLimitStreamsAndFreeThoseThatAreClosed() throws Exception {
         ApiClient greedy = as("greedy");
         String subscribe = "{'topicFilter':'open/c'}";

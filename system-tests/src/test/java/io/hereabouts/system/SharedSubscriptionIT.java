@@ -197,6 +197,7 @@ class SharedSubscriptionIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldLoseNothingWhenAnEdgeStops() throws Exception {
         Edge north = stack.edge("north", stack.kafka);
         GroupMember there =

@@ -19,9 +19,11 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which records Kafka stores when a producer times out on one record and continues with the next ones. */
+@Tag("slow")
 class EdgeProducerIT {
 
     private static final TestKafka KAFKA = TestKafka.shared();
