@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>A block contains commands if its language is {@code sh}, or if it has no language and begins with one of
  *       {@link #PROGRAM}. Each command runs in its own shell and must succeed. {@code ./verify} and Compose are left
- *       out.
+ *       out. Mark a block as {@code bash} if it must not run, for example because it needs the reader's own files.
  *   <li>Servers, subscribers, and commands whose comment contains "terminal" or "Ctrl-C" keep running until the heading
  *       "Clean up" or the end of the page. The next command starts when they are ready. Every subscriber must receive
  *       a message.
