@@ -79,7 +79,8 @@ public final class MembershipCache implements Membership {
 
     /**
      * The most recently read slices of neighborhoods that are not followed, still encoded. They often save a second
-     * fetch, because a neighborhood is usually followed just after it was resolved.
+     * fetch, because a neighborhood is usually followed just after it was resolved. A slice is removed as soon as it is
+     * replaced or deleted.
      */
     private final LruCache<RecentKey, byte[]> recent;
 
@@ -193,7 +194,8 @@ public final class MembershipCache implements Membership {
         try {
             NeighborhoodId neighborhood = Keys.parseSlice(record.key());
             SliceIndex.Ref ref = SliceIndex.Ref.of(record);
-            index.put(neighborhood, ref);
+            index.put(neighborhood, ref)
+                    .ifPresent(replaced -> recent.remove(new RecentKey(index.generation, replaced)));
             if (!slices.containsKey(neighborhood)) {
                 if (!ref.deleted()) {
                     recent.put(new RecentKey(index.generation, ref), record.value());

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -89,16 +90,22 @@ final class SliceIndex {
     /**
      * Records a slice, unless the index has a newer one for the same partition. Removes the neighborhood from the index
      * if only tombstones remain.
+     *
+     * @return the slice or tombstone that {@code next} has replaced, if there is one
      */
-    void put(NeighborhoodId neighborhood, Ref next) {
+    Optional<Ref> put(NeighborhoodId neighborhood, Ref next) {
         List<Ref> refs = newest.computeIfAbsent(neighborhood, first -> new ArrayList<>(1));
-        refs.removeIf(ref -> ref.partition == next.partition && !ref.isAfter(next));
-        if (refs.stream().noneMatch(ref -> ref.partition == next.partition)) {
-            refs.add(next);
+        Optional<Ref> previous =
+                refs.stream().filter(ref -> ref.partition == next.partition).findFirst();
+        if (previous.isPresent() && previous.get().isAfter(next)) {
+            return Optional.empty();
         }
+        previous.ifPresent(refs::remove);
+        refs.add(next);
         if (refs.stream().allMatch(Ref::deleted)) {
             newest.remove(neighborhood);
         }
+        return previous;
     }
 
     /**

@@ -37,6 +37,13 @@ public final class LruCache<K, V> {
         }
     }
 
+    public void remove(K key) {
+        V removed = entries.remove(key);
+        if (removed != null) {
+            total -= weight.applyAsInt(key, removed);
+        }
+    }
+
     public @Nullable V get(K key) {
         return entries.get(key);
     }

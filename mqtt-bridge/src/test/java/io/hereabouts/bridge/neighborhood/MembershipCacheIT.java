@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class MembershipCacheIT {
 
     private static final int NEIGHBORHOODS = 1_000;
+    private static final int REPLACEMENTS = 100;
     private static final int BATCH = 10;
     private static final TestKafka KAFKA = TestKafka.shared();
     private static final KafkaConnection CONNECTION =
@@ -59,14 +60,19 @@ class MembershipCacheIT {
                 TopicReader reader = TopicReader.open(settings)) {
             write(producer, slice(2, 2, "new"), slice(4, 1, "four"), slice(3, 1, "deleted"), slice(2, 1, "zombie"));
             IntStream.range(5, NEIGHBORHOODS).forEach(i -> write(producer, slice(i, 1, "e" + i)));
-            write(
-                    producer,
-                    new ProducerRecord<>(
-                            TOPICS.filters(), 0, Keys.slice(id(3)), (byte[]) null, EpochVersionHeaders.headers(2, 1)));
+            write(producer, tombstone(3));
+            // Slices that were replaced or deleted must not displace the recent slices from the cache.
+            for (int i = 1; i <= REPLACEMENTS; i++) {
+                write(
+                        producer,
+                        slice(NEIGHBORHOODS + i, 1, "brief"),
+                        tombstone(NEIGHBORHOODS + i),
+                        slice(6, 1 + i, "e6"));
+            }
             producer.flush();
             var cache = new MembershipCache(reader, TOPICS, () -> Generations.only(new Generation(1, 1)), true, 10_000);
             cache.add(id(5));
-            assertThat(readToEnd(reader, cache)).isEqualTo(NEIGHBORHOODS);
+            assertThat(readToEnd(reader, cache)).isEqualTo(NEIGHBORHOODS + 3 * REPLACEMENTS);
 
             cache.follow(Set.of());
             cache.add(id(990));
@@ -106,6 +112,11 @@ class MembershipCacheIT {
     private static ProducerRecord<byte[], byte[]> slice(int neighborhood, long epoch, String... ids) {
         var slice = new Slice(epoch, 1L, 1L, ids.length, ids.length, ByteBuffer.wrap(SliceIds.encode(List.of(ids))));
         return new ProducerRecord<>(TOPICS.filters(), 0, Keys.slice(id(neighborhood)), Framing.encode(slice));
+    }
+
+    private static ProducerRecord<byte[], byte[]> tombstone(int neighborhood) {
+        return new ProducerRecord<>(
+                TOPICS.filters(), 0, Keys.slice(id(neighborhood)), (byte[]) null, EpochVersionHeaders.headers(2, 1));
     }
 
     private static NeighborhoodId id(int number) {
