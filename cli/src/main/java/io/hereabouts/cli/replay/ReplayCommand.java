@@ -160,8 +160,8 @@ public final class ReplayCommand implements Callable<Integer> {
         try (ReplayProgressBar bar = new ReplayProgressBar(spec.commandLine().getErr())) {
             return Replay.run(config, sink, PaceClock.SYSTEM, bar, new SimpleMeterRegistry());
         } catch (ReplayFailedException e) {
-            // The warning is also printed after Ctrl-C. Users stop a slow replay when no message arrives, and unknown
-            // entities may be the reason.
+            // After Ctrl-C, the published ids are still compared with the world model. Users stop a slow replay when
+            // no message arrives, and unknown entities may be the reason.
             if (e.getCause() instanceof InterruptedException) {
                 awaitEntityCheck(sink);
             }
