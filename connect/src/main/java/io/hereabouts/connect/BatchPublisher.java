@@ -77,6 +77,9 @@ final class BatchPublisher implements AutoCloseable {
     private final List<Bad> bad = new ArrayList<>();
     private @Nullable PublicationSink publications;
 
+    /** Whether an earlier sink has compared the published ids with the world model, which is needed only once. */
+    private boolean areIdsChecked;
+
     BatchPublisher(SourceConfig config, StackSettings settings, MeterRegistry metrics) throws InvalidSettingsException {
         this.kafka = Settings.kafka(settings);
         this.topics = Settings.topics(settings);
@@ -165,11 +168,7 @@ final class BatchPublisher implements AutoCloseable {
      */
     private void writePublications() throws SinkFailedException, InterruptedException {
         if (publications == null) {
-            publications = new EntityCheckingSink(
-                    KafkaPublicationSink.open(kafka, topics, located),
-                    kafka,
-                    topics,
-                    warning -> LOG.warn("The source may have a wrong mapping: {}", warning));
+            publications = openPublicationSink();
         }
         try {
             for (RecordMapper.Mapped each : good) {
@@ -181,6 +180,7 @@ final class BatchPublisher implements AutoCloseable {
             }
             publications.flush();
         } catch (SinkFailedException e) {
+            areIdsChecked |= publications instanceof EntityCheckingSink checking && checking.hasCheckEnded();
             publications.close();
             publications = null;
             throw e;
@@ -189,6 +189,15 @@ final class BatchPublisher implements AutoCloseable {
         withoutFix.increment(
                 (double) good.stream().filter(RecordMapper.Mapped::isNoFix).count());
         good.clear();
+    }
+
+    private PublicationSink openPublicationSink() throws SinkFailedException, InterruptedException {
+        PublicationSink sink = KafkaPublicationSink.open(kafka, topics, located);
+        if (areIdsChecked) {
+            return sink;
+        }
+        return new EntityCheckingSink(
+                sink, kafka, topics, warning -> LOG.warn("The source may have a wrong mapping: {}", warning));
     }
 
     private void writeDeadLetters() throws ExecutionException, InterruptedException {

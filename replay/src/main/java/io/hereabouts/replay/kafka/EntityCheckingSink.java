@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Forwards publications to another sink, and warns if the world model contains none of the entities of the first
  * publications. In that case, the mapping probably spells the ids differently from the import.
  *
- * <p>The check begins after 1,000 publications, or 5 s after the first one. It reads the whole Kafka topic
+ * <p>The check begins 5 s after the first publication, and considers at most the first 1,000. It reads the whole Kafka topic
  * {@code entities}, so it runs only once, and on a thread of its own. There is no warning if the world model is empty
  * or cannot be read. There is none either if one of the publications has a location, because moving entities such as
  * vehicles need not be in the world model. Not thread-safe.
@@ -39,7 +39,7 @@ public final class EntityCheckingSink implements PublicationSink {
     private static final Logger LOG = LoggerFactory.getLogger(EntityCheckingSink.class);
 
     private static final int SAMPLE_SIZE = 1_000;
-    private static final Duration MAX_DELAY = Duration.ofSeconds(5);
+    private static final Duration DELAY = Duration.ofSeconds(5);
 
     /** The maximum number of the world model's ids that are kept in memory, to choose an example for the warning. */
     private static final int MAX_EXAMPLES = 100_000;
@@ -51,7 +51,7 @@ public final class EntityCheckingSink implements PublicationSink {
     private final TopicCatalogue topics;
     private final Consumer<String> onWarning;
     private final Queue<Sent> sample = new ConcurrentLinkedQueue<>();
-    private final CountDownLatch sampleComplete = new CountDownLatch(1);
+    private final CountDownLatch lastPublicationSent = new CountDownLatch(1);
     private final Thread checker =
             DaemonThreads.named("hereabouts-entity-check").newThread(this::check);
     private int sampled;
@@ -91,8 +91,6 @@ public final class EntityCheckingSink implements PublicationSink {
         sampled++;
         if (sampled == 1) {
             checker.start();
-        } else if (sampled == SAMPLE_SIZE) {
-            sampleComplete.countDown();
         }
     }
 
@@ -117,12 +115,17 @@ public final class EntityCheckingSink implements PublicationSink {
      * leaves the interrupt flag set.
      */
     public void awaitCheck() {
-        sampleComplete.countDown();
+        lastPublicationSent.countDown();
         try {
             checker.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Returns whether the check has ended, with or without a warning. */
+    public boolean hasCheckEnded() {
+        return checker.getState() == Thread.State.TERMINATED;
     }
 
     /** Cancels the check if it has not ended yet, and closes the wrapped sink. */
@@ -134,7 +137,7 @@ public final class EntityCheckingSink implements PublicationSink {
 
     private void check() {
         try {
-            var unused = sampleComplete.await(MAX_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = lastPublicationSent.await(DELAY.toMillis(), TimeUnit.MILLISECONDS);
             List<Sent> first = List.copyOf(sample);
             if (first.stream().noneMatch(Sent::isLocated)) {
                 compareWithWorld(first);
@@ -169,9 +172,9 @@ public final class EntityCheckingSink implements PublicationSink {
                 .filter(id -> id.endsWith(example) || example.endsWith(id) || id.equalsIgnoreCase(example))
                 .findFirst()
                 .orElse(others.iterator().next());
-        onWarning.accept("none of the first published entities is in the world model, so they are in no"
-                + " neighborhood."
-                + " The mapping makes ids such as '" + example + "', and the world model has ids such as '" + ofWorld
-                + "'; check \"entity\" in the mapping");
+        onWarning.accept("none of the first published entities is in the world model, so they are in no neighborhood. "
+                + "The mapping makes ids such as '%s', and the world model has ids such as '%s'; "
+                        .formatted(example, ofWorld)
+                + "check \"entity\" in the mapping");
     }
 }

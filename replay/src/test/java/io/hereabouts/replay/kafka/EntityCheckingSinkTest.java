@@ -50,11 +50,12 @@ class EntityCheckingSinkTest {
             sink.send(EntityId.of("bus/7"), located);
             sink.awaitCheck();
 
+            assertThat(sink.hasCheckEnded()).isTrue();
             assertThat(warnings).isEmpty();
         }
     }
 
-    /** Nothing listens at the address, so the check lasts longer than the timeout. */
+    /** Nothing listens at the address, so a check on the publishing thread would exceed the timeout. */
     @Test
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldKeepPublishingWhileItReadsTheWorldModel() throws Exception {
@@ -67,6 +68,7 @@ class EntityCheckingSinkTest {
             }
 
             assertThat(sink.acknowledged()).isEqualTo(3_000);
+            assertThat(sink.hasCheckEnded()).isFalse();
         }
     }
 }
