@@ -180,7 +180,7 @@ final class BatchPublisher implements AutoCloseable {
             }
             publications.flush();
         } catch (SinkFailedException e) {
-            areIdsChecked |= publications instanceof EntityCheckingSink checking && checking.hasCheckEnded();
+            areIdsChecked |= publications instanceof EntityCheckingSink checking && checking.isCheckComplete();
             publications.close();
             publications = null;
             throw e;

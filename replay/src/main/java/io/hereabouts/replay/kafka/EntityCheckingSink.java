@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
  * Forwards publications to another sink, and warns if the world model contains none of the entities of the first
  * publications. In that case, the mapping probably spells the ids differently from the import.
  *
- * <p>The check begins 5 s after the first publication, and considers at most the first 1,000. It reads the whole Kafka topic
- * {@code entities}, so it runs only once, and on a thread of its own. There is no warning if the world model is empty
- * or cannot be read. There is none either if one of the publications has a location, because moving entities such as
- * vehicles need not be in the world model. Not thread-safe.
+ * <p>The check begins 5 s after the first publication, and considers at most the first 1,000. It reads the whole Kafka
+ * topic {@code entities}, so it runs only once, and on a thread of its own. There is no warning if the world model is
+ * empty or cannot be read. There is none either if one of the publications has a location, because moving entities such
+ * as vehicles need not be in the world model. Not thread-safe.
  */
 public final class EntityCheckingSink implements PublicationSink {
 
@@ -55,6 +55,7 @@ public final class EntityCheckingSink implements PublicationSink {
     private final Thread checker =
             DaemonThreads.named("hereabouts-entity-check").newThread(this::check);
     private int sampled;
+    private volatile boolean isCheckComplete;
 
     /**
      * Wraps a sink.
@@ -123,9 +124,9 @@ public final class EntityCheckingSink implements PublicationSink {
         }
     }
 
-    /** Returns whether the check has ended, with or without a warning. */
-    public boolean hasCheckEnded() {
-        return checker.getState() == Thread.State.TERMINATED;
+    /** Returns whether the check has come to a result. That is false while it runs, and if it has failed. */
+    public boolean isCheckComplete() {
+        return isCheckComplete;
     }
 
     /** Cancels the check if it has not ended yet, and closes the wrapped sink. */
@@ -142,6 +143,7 @@ public final class EntityCheckingSink implements PublicationSink {
             if (first.stream().noneMatch(Sent::isLocated)) {
                 compareWithWorld(first);
             }
+            isCheckComplete = true;
         } catch (InterruptedException | InterruptException closed) {
             Thread.currentThread().interrupt();
         } catch (KafkaException e) {
@@ -172,9 +174,8 @@ public final class EntityCheckingSink implements PublicationSink {
                 .filter(id -> id.endsWith(example) || example.endsWith(id) || id.equalsIgnoreCase(example))
                 .findFirst()
                 .orElse(others.iterator().next());
-        onWarning.accept("none of the first published entities is in the world model, so they are in no neighborhood. "
-                + "The mapping makes ids such as '%s', and the world model has ids such as '%s'; "
-                        .formatted(example, ofWorld)
-                + "check \"entity\" in the mapping");
+        onWarning.accept("none of the first published entities is in the world model, so they are in no neighborhood."
+                + " The mapping makes ids such as '" + example + "', and the world model has ids such as '" + ofWorld
+                + "'; check \"entity\" in the mapping");
     }
 }

@@ -50,7 +50,7 @@ class EntityCheckingSinkTest {
             sink.send(EntityId.of("bus/7"), located);
             sink.awaitCheck();
 
-            assertThat(sink.hasCheckEnded()).isTrue();
+            assertThat(sink.isCheckComplete()).isTrue();
             assertThat(warnings).isEmpty();
         }
     }
@@ -58,7 +58,7 @@ class EntityCheckingSinkTest {
     /** Nothing listens at the address, so a check on the publishing thread would exceed the timeout. */
     @Test
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldKeepPublishingWhileItReadsTheWorldModel() throws Exception {
+    void shouldNotMakePublicationsWaitForTheCheck() throws Exception {
         var topics = new TopicCatalogue("test.", 1, (short) 1, Duration.ofDays(1));
         Discarding destination = new Discarding();
         try (var sink = new EntityCheckingSink(
@@ -68,7 +68,6 @@ class EntityCheckingSinkTest {
             }
 
             assertThat(sink.acknowledged()).isEqualTo(3_000);
-            assertThat(sink.hasCheckEnded()).isFalse();
         }
     }
 }
