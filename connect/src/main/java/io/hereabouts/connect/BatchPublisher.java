@@ -77,7 +77,7 @@ final class BatchPublisher implements AutoCloseable {
     private final List<Bad> bad = new ArrayList<>();
     private @Nullable PublicationSink publications;
 
-    /** Whether an earlier sink has compared the published ids with the world model, which is needed only once. */
+    /** Whether the entity ids were checked against the world model, so that a new producer need not check again. */
     private boolean areIdsChecked;
 
     BatchPublisher(SourceConfig config, StackSettings settings, MeterRegistry metrics) throws InvalidSettingsException {

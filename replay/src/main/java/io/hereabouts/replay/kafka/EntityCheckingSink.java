@@ -124,7 +124,7 @@ public final class EntityCheckingSink implements PublicationSink {
         }
     }
 
-    /** Returns whether the check has come to a result. That is false while it runs, and if it has failed. */
+    /** Returns whether the entity ids have been checked. Returns false if the check is pending or has failed. */
     public boolean isCheckComplete() {
         return isCheckComplete;
     }
