@@ -91,7 +91,12 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var subscriptions = router.subscriptions;
         var stored = new JournalSessions(edgeConfig, loop, thread, store);
         var log = new JournalLog(edgeConfig, loop, thread, store, router);
-        var fanOut = new FanOut(subscriptions.table(), table, edgeMetrics, new CpuQuotas());
+        var fanOut = new FanOut(
+                subscriptions.table(),
+                table,
+                edgeMetrics,
+                new CpuQuotas(),
+                config.edge().names());
         var shared = SharedSubscriptions.local(loop, edgeMetrics, stored.peers(), fanOut, subscriptions, log);
         var outboxes = new Outboxes(config.edge(), edgeMetrics, loop.clock(), log, fanOut, shared);
         var retained = new RetainedMessages(edgeConfig, loop, edgeMetrics, journal, log, router, outboxes);

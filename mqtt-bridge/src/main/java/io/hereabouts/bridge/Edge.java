@@ -92,7 +92,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var subscriptions = store.subscriptions();
         var generations = member.followGenerations(initial, writer, subscriptions);
         var logs = new KafkaDeliveryLog(lifecycle, config, loop, admin, generations);
-        var fanOut = new FanOut(subscriptions.table(), table, metrics, new CpuQuotas());
+        var fanOut = new FanOut(subscriptions.table(), table, metrics, new CpuQuotas(), config.names());
         var shared =
                 SharedSubscriptions.start(lifecycle, loop, metrics, sessionTopic.peers(), fanOut, store, writer, logs);
         var outboxes = new Outboxes(config, metrics, loop.clock(), logs, fanOut, shared);

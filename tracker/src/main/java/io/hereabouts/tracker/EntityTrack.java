@@ -10,7 +10,6 @@ import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
-import io.hereabouts.schemas.record.Fixes;
 import io.hereabouts.tracker.TrackerFile.SilenceRule;
 import io.hereabouts.tracker.TrackerMetrics.Outcome;
 import java.nio.ByteBuffer;
@@ -48,6 +47,7 @@ final class EntityTrack {
     private final List<SilenceTimer> silenceTimers = new ArrayList<>();
     private final List<TrackerEvent> events = new ArrayList<>();
     private final GeofenceVisits visits;
+    private String owner = "";
     private long lastHeard;
     private @Nullable StateFix fix;
     private boolean changed;
@@ -65,6 +65,7 @@ final class EntityTrack {
         this.rules = rules;
         this.visits = new GeofenceVisits(entity, events::add);
         if (stored != null) {
+            owner = stored.getOwner();
             lastHeard = stored.getLastHeard();
             fix = stored.getFix();
             payloads.addAll(stored.getPayloads());
@@ -145,7 +146,11 @@ final class EntityTrack {
     private long storePayload(Report report) {
         int index = indexOf(payloads, payload -> payload.getTopic().equals(report.topic()));
         long last = index < 0 ? 0 : payloads.get(index).getTime();
-        long time = FixOrder.timeOf(report.eventTime(), report.appendedAt(), Fixes.isLive(report.publication()), last);
+        long time = FixOrder.timeOf(
+                report.eventTime(),
+                report.appendedAt(),
+                !report.publication().getEdge().isEmpty(),
+                last);
         if (index < 0 || time >= last) {
             if (index >= 0 || payloads.size() == MAX_PAYLOADS) {
                 payloads.remove(Math.max(0, index));
@@ -263,7 +268,8 @@ final class EntityTrack {
      * @param written whether that write includes the entity's last change
      */
     TrackedEntity toRecord(long writtenAt, boolean written) {
-        return new TrackedEntity(lastHeard, fix, payloads, tracks, silenceTimers, writtenAt, written);
+        return new TrackedEntity(
+                lastHeard, fix, payloads, tracks, silenceTimers, writtenAt, written, null, null, List.of(), owner);
     }
 
     /**

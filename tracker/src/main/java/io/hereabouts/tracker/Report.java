@@ -34,7 +34,7 @@ record Report(String entity, Publication publication, @Nullable Fix fix, long ev
             String entity = EntityId.of(new String(key, StandardCharsets.UTF_8)).value();
             Publication publication = Framing.decode(value, Publication.class);
             var unused = TopicName.parse(publication.getTopic());
-            Fix fix = Fixes.of(entity, publication, appendedAt, /* offset= */ 0);
+            Fix fix = Fixes.of(entity, publication, names, appendedAt, /* offset= */ 0);
             return new Report(entity, publication, fix, EventTimeProperty.timeOf(publication, names), appendedAt);
         } catch (IllegalArgumentException e) {
             throw new UndecodableException(String.valueOf(e.getMessage()));

@@ -26,7 +26,7 @@ public final class FixOrder {
      *
      * @param time the time that the publication reports
      * @param arrival when the publication was received
-     * @param isLive true if the fix came over MQTT, false if it is from a replay or a source
+     * @param isLive false if the publication is marked as replayed
      * @param last the result for the thing's last fix that was not late; 0 or less if there is none
      */
     public static long timeOf(long time, long arrival, boolean isLive, long last) {

@@ -11,6 +11,7 @@ import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,13 +47,20 @@ public final class FanOut {
     private final SubscriptionTable table;
     private final EdgeMetrics metrics;
     private final ExactTests tests;
+    private final UserPropertyNames names;
 
     /**
      * Creates the fan-out over an edge's subscriptions.
      *
      * @param quotas limits the CPU time for each client's geofences and content filters
      */
-    public FanOut(SubscriptionTable table, ClientAttributes sessions, EdgeMetrics metrics, CpuQuotas quotas) {
+    public FanOut(
+            SubscriptionTable table,
+            ClientAttributes sessions,
+            EdgeMetrics metrics,
+            CpuQuotas quotas,
+            UserPropertyNames names) {
+        this.names = names;
         this.table = table;
         this.sessions = sessions;
         this.metrics = metrics;
@@ -171,11 +179,12 @@ public final class FanOut {
         if (message.location() == null || events.isEmpty()) {
             return List.of();
         }
-        return events.detect(message.publication().getTopic(), handles, routed.fix(), isForAll, (client, detection) -> {
-            if (isNew.test(client) && isInside(client, message)) {
-                tests.detect(client, message, detection);
-            }
-        });
+        return events.detect(
+                message.publication().getTopic(), handles, routed.fix(names), isForAll, (client, detection) -> {
+                    if (isNew.test(client) && isInside(client, message)) {
+                        tests.detect(client, message, detection);
+                    }
+                });
     }
 
     private void forEachCandidate(long handle, Message message, Consumer<Subscription> each) {

@@ -5,6 +5,7 @@ import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Fixes;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SchemaIds;
@@ -63,10 +64,10 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
     }
 
     /** Returns the message as a fix for event detection. The message must have a location. */
-    Fix fix() {
+    Fix fix(UserPropertyNames names) {
         Publication publication = message.publication();
         String thing = message.hasEntity() ? message.key() : "\0" + publication.getPublisher();
-        return Objects.requireNonNull(Fixes.of(thing, publication, ref.appendedAt(), ref.offset()));
+        return Objects.requireNonNull(Fixes.of(thing, publication, names, ref.appendedAt(), ref.offset()));
     }
 
     /** Returns the position of the publication in the Kafka topic {@code publications}. */

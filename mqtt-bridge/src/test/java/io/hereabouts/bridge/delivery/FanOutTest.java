@@ -20,6 +20,7 @@ import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -254,6 +255,7 @@ class FanOutTest {
             SubscriptionTable table, List<Long> handles, Message message, Predicate<String> connected) {
         ClientAttributes sessions = new ClientAttributes(table.locations());
         Stream.of("m1", "m2", "m3", "m4", "c", "d").filter(connected).forEach(client -> sessions.connect(client, 1));
-        return new FanOut(table, sessions, METRICS, new CpuQuotas()).expand(handles, message);
+        return new FanOut(table, sessions, METRICS, new CpuQuotas(), UserPropertyNames.DEFAULT)
+                .expand(handles, message);
     }
 }

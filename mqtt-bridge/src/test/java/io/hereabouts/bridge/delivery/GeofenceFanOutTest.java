@@ -27,6 +27,7 @@ import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Arrays;
@@ -58,7 +59,8 @@ class GeofenceFanOutTest {
             table,
             sessions,
             new EdgeMetrics(EdgeId.of("e"), meters),
-            new CpuQuotas(() -> nanos += nanosPerTest, () -> 0));
+            new CpuQuotas(() -> nanos += nanosPerTest, () -> 0),
+            UserPropertyNames.DEFAULT);
 
     /** Returns a random location within 2° of the antimeridian, on either side. */
     private Location somewhere() {

@@ -14,6 +14,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
@@ -44,7 +45,8 @@ public final class OutboxFixture {
                         EdgeConfig.builder(EDGE, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1)))
                 .build();
         EdgeMetrics metrics = new EdgeMetrics(EdgeId.of("e"), meters);
-        FanOut fanOut = new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas());
+        FanOut fanOut =
+                new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas(), UserPropertyNames.DEFAULT);
         outboxes = new Outboxes(
                 config, metrics, () -> Instant.ofEpochMilli(now), log, fanOut, (left, message, here, at) -> {
                     reassigned.add(message.publication().getPublicationId());

@@ -27,6 +27,7 @@ import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
@@ -97,7 +98,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
                         metrics,
                         kafka,
                         this,
-                        new FanOut(subscriptions.table(), table, metrics, new CpuQuotas()),
+                        new FanOut(subscriptions.table(), table, metrics, new CpuQuotas(), UserPropertyNames.DEFAULT),
                         shared),
                 this,
                 List.of(),

@@ -24,6 +24,7 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.GroupFailover;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ class SharedSubscriptionsTest {
             new GroupFailovers(cluster.peers(), subscriptions, log, rerouter, () -> Instant.EPOCH);
     private final SharedSubscriptions shared = new SharedSubscriptions(
             subscriptions,
-            new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas()),
+            new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas(), UserPropertyNames.DEFAULT),
             metrics,
             rerouter,
             failovers,

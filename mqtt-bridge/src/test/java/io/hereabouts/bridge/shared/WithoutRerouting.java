@@ -7,6 +7,7 @@ import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.InstantSource;
 
 /**
@@ -25,7 +26,7 @@ public final class WithoutRerouting {
         GroupFailovers failovers = new GroupFailovers(peers, subscriptions, logs, rerouter, InstantSource.system());
         return new SharedSubscriptions(
                 subscriptions,
-                new FanOut(subscriptions.table(), table, metrics, new CpuQuotas()),
+                new FanOut(subscriptions.table(), table, metrics, new CpuQuotas(), UserPropertyNames.DEFAULT),
                 metrics,
                 rerouter,
                 failovers,

@@ -44,7 +44,7 @@ record Subject(String name, List<Integer> types) {
                             SchemaIds.EDGE_CHECKPOINT,
                             SchemaIds.UPLOAD_WATERMARK,
                             SchemaIds.STORED_ADMISSION),
-            "edges", List.of(SchemaIds.EDGE_LEASE, SchemaIds.EDGE_REMOVAL),
+            "edges", List.of(SchemaIds.EDGE_LEASE, SchemaIds.EDGE_REMOVAL, SchemaIds.UPTIME_CHECKPOINT),
             "entities", List.of(SchemaIds.ENTITY),
             "state", List.of(SchemaIds.ENTITY_STATE),
             "tracker(\\.g\\d+)?-entities-changelog", List.of(SchemaIds.TRACKED_ENTITY),

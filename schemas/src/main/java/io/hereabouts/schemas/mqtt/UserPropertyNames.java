@@ -19,6 +19,7 @@ public final class UserPropertyNames {
     private final String entity;
     private final String location;
     private final String eventTime;
+    private final String replayed;
     private final String geofence;
     private final String neighborhoodId;
     private final String geofenceId;
@@ -42,6 +43,7 @@ public final class UserPropertyNames {
         this.entity = prefix + "entity";
         this.location = prefix + "location";
         this.eventTime = prefix + "event-time";
+        this.replayed = prefix + "replayed";
         this.geofence = prefix + "geofence";
         this.neighborhoodId = prefix + "neighborhood-id";
         this.geofenceId = prefix + "geofence-id";
@@ -71,6 +73,11 @@ public final class UserPropertyNames {
      */
     public String eventTime() {
         return eventTime;
+    }
+
+    /** Returns the name of the PUBLISH property that marks replayed history; see {@link ReplayedProperty}. */
+    public String replayed() {
+        return replayed;
     }
 
     /**

@@ -5,6 +5,8 @@ import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import org.jspecify.annotations.Nullable;
 
 /** Converts publications to fixes, the input of geofence event detection. Edges and trackers both use it. Stateless. */
@@ -25,19 +27,20 @@ public final class Fixes {
      * @param offset the offset of the Kafka record
      * @throws IllegalArgumentException if the coordinates of the location are out of range
      */
-    public static @Nullable Fix of(String thing, Publication publication, long appendedAt, long offset) {
+    public static @Nullable Fix of(
+            String thing, Publication publication, UserPropertyNames names, long appendedAt, long offset) {
         LonLat at = publication.getLocation();
         if (at == null) {
             return null;
         }
-        boolean isLive = isLive(publication);
+        boolean cameOverMqtt = !publication.getEdge().isEmpty();
         return new Fix(
                 thing,
                 new Location(at.getLon(), at.getLat()),
                 at.getAccuracy(),
                 timeOf(publication),
-                isLive ? arrivalOverMqtt(publication, appendedAt) : appendedAt,
-                isLive,
+                cameOverMqtt ? arrivalOverMqtt(publication, appendedAt) : appendedAt,
+                !ReplayedProperty.isIn(publication, names),
                 offset);
     }
 
@@ -46,11 +49,6 @@ public final class Fixes {
         long receivedAt = Math.min(publication.getEventTime(), appendedAt);
         boolean isEdgeBehind = FixOrder.isAhead(time, receivedAt) && !FixOrder.isAhead(time, appendedAt);
         return isEdgeBehind ? appendedAt : receivedAt;
-    }
-
-    /** Returns whether a publication came over MQTT, and not from a replay or a source. */
-    public static boolean isLive(Publication publication) {
-        return !publication.getEdge().isEmpty();
     }
 
     /** Returns the time of the publication's location, or else its event time, in milliseconds since 1970. */

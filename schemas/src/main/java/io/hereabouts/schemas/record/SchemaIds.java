@@ -28,6 +28,7 @@ import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.avro.TrackPage;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.avro.UploadWatermark;
+import io.hereabouts.schemas.avro.UptimeCheckpoint;
 import io.hereabouts.schemas.avro.Will;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,8 +87,9 @@ public final class SchemaIds {
     public static final int SESSION_CURSOR = BASE + 27;
     public static final int BARRIER = BASE + 28;
     public static final int ENTITY_STATE = BASE + 29;
-    public static final int TRACKED_ENTITY = BASE + 30;
     public static final int RELAYED_PUBLICATION = BASE + 31;
+    public static final int TRACKED_ENTITY = BASE + 32;
+    public static final int UPTIME_CHECKPOINT = BASE + 33;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -117,12 +119,15 @@ public final class SchemaIds {
             Map.entry(TRACK_PAGE, TrackPage.getClassSchema()),
             Map.entry(ENTITY_STATE, EntityState.getClassSchema()),
             Map.entry(TRACKED_ENTITY, TrackedEntity.getClassSchema()),
+            Map.entry(UPTIME_CHECKPOINT, UptimeCheckpoint.getClassSchema()),
             Map.entry(ENVELOPE, Envelope.getClassSchema()),
             Map.entry(STORED_ADMISSION, StoredAdmission.getClassSchema()));
 
     /** The schemas, by id, that earlier releases wrote. This release only reads them. */
-    private static final Map<Integer, Schema> RETIRED =
-            read(Map.of(BASE + 17, "session_cursor-1.0.avsc", BASE + 20, "relayed_publication-1.0.avsc"));
+    private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
+            Map.entry(BASE + 17, "session_cursor-1.0.avsc"),
+            Map.entry(BASE + 20, "relayed_publication-1.0.avsc"),
+            Map.entry(BASE + 30, "tracked_entity-2.0.avsc")));
 
     /** The schemas, by id, that the next release will write. This release only reads them. */
     private static final Map<Integer, Schema> NEXT = read(Map.of());

@@ -7,6 +7,9 @@ import io.hereabouts.model.event.LastFix;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +21,19 @@ class FixesTest {
     private static final long HOUR = 3_600_000;
 
     @Test
-    void shouldTakeAReplayAsArrivedWhenKafkaStoredIt() {
-        assertThat(fix("", 5_000, null, NOW)).isEqualTo(new Fix("bus", new Location(1, 2), 3, 5_000, NOW, false, 7));
+    void shouldTakeTheRecordOfASourceAsLiveAndAsArrivedWhenKafkaStoredIt() {
+        assertThat(fix("", 5_000, null, NOW)).isEqualTo(new Fix("bus", new Location(1, 2), 3, 5_000, NOW, true, 7));
+    }
+
+    @Test
+    void shouldTakeAMarkedPublicationAsReplayedAlsoIfItCameOverMqtt() {
+        UserPropertyNames names = new UserPropertyNames("x-");
+        Publication publication = Records.publication(new SplittableRandom(1));
+        publication.put("edge", "east");
+        publication.put("location", new LonLat(1.0, 2.0, 3f, true, null));
+        publication.put("userProperties", List.of(new UserProperty("x-replayed", "true")));
+
+        assertThat(Fixes.of("bus", publication, names, NOW, 7)).returns(false, Fix::isLive);
     }
 
     @Test
@@ -59,6 +73,6 @@ class FixesTest {
         publication.put("edge", edge);
         publication.put("eventTime", eventTime);
         publication.put("location", new LonLat(1.0, 2.0, 3f, true, dated));
-        return Objects.requireNonNull(Fixes.of("bus", publication, appendedAt, 7));
+        return Objects.requireNonNull(Fixes.of("bus", publication, UserPropertyNames.DEFAULT, appendedAt, 7));
     }
 }

@@ -1,0 +1,30 @@
+package io.hereabouts.schemas.mqtt;
+
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+
+/**
+ * The user property {@code replayed}, whose value {@code true} marks a publication as replayed history. Every
+ * publication without this mark is live, whatever its event time. Stateless.
+ */
+public final class ReplayedProperty {
+
+    private static final String TRUE = "true";
+
+    private ReplayedProperty() {}
+
+    /** Returns the user property that marks a publication as replayed. */
+    public static UserProperty mark(UserPropertyNames names) {
+        return new UserProperty(names.replayed(), TRUE);
+    }
+
+    /** Returns whether a publication is marked as replayed. */
+    public static boolean isIn(Publication publication, UserPropertyNames names) {
+        for (UserProperty property : publication.getUserProperties()) {
+            if (property.getName().equals(names.replayed())) {
+                return property.getValue().equals(TRUE);
+            }
+        }
+        return false;
+    }
+}
