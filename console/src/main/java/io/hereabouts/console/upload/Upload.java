@@ -1,5 +1,6 @@
 package io.hereabouts.console.upload;
 
+import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.resolver.importing.CountedFile;
 import io.hereabouts.resolver.importing.ReadProgress;
 import io.hereabouts.resolver.importing.osm.OsmPbfFile;
@@ -8,11 +9,16 @@ import io.hereabouts.runtime.ops.HttpStatusException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,12 +34,22 @@ final class Upload {
     static final String USE_THE_COMMAND = "Import it with the command 'hereabouts world import'.";
 
     private static final Logger LOG = LoggerFactory.getLogger(Upload.class);
+    private static final int MAX_MESSAGE_LENGTH = 2_000;
 
     /**
      * The maximum size of one feature or row in the file. A parser holds a whole feature in memory, where it can be
-     * thirty times as large.
+     * forty times as large.
      */
-    private static final int MAX_FEATURE_BYTES = 8 << 20;
+    private static final long MAX_FEATURE_BYTES =
+            Math.min(8, Math.max(1, Runtime.getRuntime().maxMemory() / (200 << 20))) << 20;
+
+    // A pass may take this much processor time. The limit grows with the size as sent, so that a small file cannot keep
+    // a
+    // processor busy for long, however well it compresses.
+    private static final Duration MIN_CPU_TIME = Duration.ofSeconds(10);
+    private static final Duration MAX_CPU_TIME = Duration.ofMinutes(5);
+    private static final int BYTES_PER_CPU_SECOND = 100_000;
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     /**
      * The maximum decompressed size of an OpenStreetMap PBF file. The reader keeps relations and their ways on the
@@ -127,7 +143,7 @@ final class Upload {
                 gunzip();
             }
             if (OsmPbfFile.isPbf(file)) {
-                requireOsmWithin(OsmPbfFile.unpackedSize(file), MAX_PBF_BYTES);
+                requireOsmWithin(OsmPbfFile.unpackedSize(file, MAX_PBF_BYTES), MAX_PBF_BYTES);
             } else if (OsmXmlFile.isOsmXml(file)) {
                 requireOsmWithin(Files.size(file), MAX_OSM_XML_BYTES);
             }
@@ -206,15 +222,26 @@ final class Upload {
      */
     String explain(IOException e) {
         String message = e.getMessage() == null ? "the file is truncated or damaged" : e.getMessage();
-        return message.contains(file.toString()) ? message.replace(file.toString(), name) : name + ": " + message;
+        return shorten(
+                message.contains(file.toString()) ? message.replace(file.toString(), name) : name + ": " + message);
+    }
+
+    /** Shortens a message, which may quote any amount of the file. */
+    static String shorten(String message) {
+        return Excerpt.of(message, MAX_MESSAGE_LENGTH);
     }
 
     /**
-     * Starts a new pass through the file. Any earlier pass is canceled, because the user no longer waits for its
-     * result.
+     * Starts a new pass through the file on the calling thread. Any earlier pass is canceled, because the user no
+     * longer waits for its result.
      */
     Reading newReading() {
-        Reading reading = new Reading();
+        return newReading(THREADS::getCurrentThreadCpuTime);
+    }
+
+    /** Starts a pass whose processor time is measured by the given clock, in nanoseconds. */
+    Reading newReading(LongSupplier cpuTime) {
+        Reading reading = new Reading(cpuTime);
         currentReading.set(reading);
         progress = new Progress("reading", 0);
         return reading;
@@ -233,17 +260,28 @@ final class Upload {
 
     /**
      * One pass through the uploaded file, for a preview or an import. It records the progress, and aborts the reader
-     * with an {@link HttpStatusException} if the pass was canceled or a feature is too large. Not thread-safe.
+     * with an {@link HttpStatusException} if the pass was canceled or takes too long, or if a feature is too large. Not
+     * thread-safe.
      */
     final class Reading implements ReadProgress {
 
+        private final LongSupplier cpuTime;
+        private final long cpuTimeAtStart;
+        private final long maxSeconds =
+                Math.min(MAX_CPU_TIME.toSeconds(), MIN_CPU_TIME.toSeconds() + size / BYTES_PER_CPU_SECOND);
         private long position;
         private long endOfLastFeature;
         private boolean limitsFeatures = true;
 
+        private Reading(LongSupplier cpuTime) {
+            this.cpuTime = cpuTime;
+            this.cpuTimeAtStart = cpuTime.getAsLong();
+        }
+
         @Override
         public void read(long bytes, long of) {
             requireCurrent();
+            requireTimeLeft();
             position = bytes;
             progress = new Progress("reading", (double) bytes / Math.max(1, of));
             if (limitsFeatures && position - endOfLastFeature > MAX_FEATURE_BYTES) {
@@ -256,6 +294,7 @@ final class Upload {
 
         void featureEnded() {
             requireCurrent();
+            requireTimeLeft();
             endOfLastFeature = position;
         }
 
@@ -270,6 +309,15 @@ final class Upload {
         void beginWriting() {
             requireCurrent();
             progress = new Progress("writing", 0);
+        }
+
+        private void requireTimeLeft() {
+            if (TimeUnit.NANOSECONDS.toSeconds(cpuTime.getAsLong() - cpuTimeAtStart) >= maxSeconds) {
+                throw new HttpStatusException(
+                        413,
+                        "Reading the file takes more than " + maxSeconds + " s, which is too long for its size. "
+                                + USE_THE_COMMAND);
+            }
         }
 
         private void requireCurrent() {

@@ -1,5 +1,6 @@
 package io.hereabouts.console.upload;
 
+import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -50,13 +51,15 @@ record UploadedEntities(Map<EntityId, PhysicalEntity> byId, ImportSummary summar
      * Reads all entities of a file into memory.
      *
      * @param maxBytes the maximum estimated heap size of the entities
-     * @throws HttpStatusException 413 if the entities exceed {@code maxBytes} or {@link #MAX_ENTITIES}
+     * @throws HttpStatusException 413 if the entities exceed {@code maxBytes} or {@link #MAX_ENTITIES}, or if as many
+     *     features are rejected
      */
     static UploadedEntities read(WorldFile file, Upload.Reading reading, long maxBytes) throws IOException {
         Map<EntityId, PhysicalEntity> byId = new LinkedHashMap<>();
         List<Rejection> rejections = new ArrayList<>();
         var counter = new ImportSummary.Counter();
         long bytes = 0;
+        int rejected = 0;
         try (FeatureReader reader = file.open(reading)) {
             for (var next = reader.next(); next.isPresent(); next = reader.next()) {
                 reading.featureEnded();
@@ -64,9 +67,16 @@ record UploadedEntities(Map<EntityId, PhysicalEntity> byId, ImportSummary summar
                 if (next.get() instanceof Entity read) {
                     byId.put(read.entity().id(), read.entity());
                     bytes += IndexedWorld.bytes(read.entity());
-                } else if (next.get() instanceof Bad bad && rejections.size() < MAX_REJECTIONS) {
+                } else if (next.get() instanceof Bad bad && rejected++ < MAX_REJECTIONS) {
                     String id = bad.id();
                     rejections.add(new Rejection(bad.position(), id == null ? null : cut(id), cut(bad.reason())));
+                }
+                if (rejected > MAX_ENTITIES) {
+                    Rejection first = rejections.get(0);
+                    throw new HttpStatusException(
+                            413,
+                            "More than " + MAX_ENTITIES + " features of the file are rejected. The first is at "
+                                    + first.position() + ": " + first.reason());
                 }
                 if (bytes > maxBytes || byId.size() > MAX_ENTITIES) {
                     throw new HttpStatusException(
@@ -109,6 +119,6 @@ record UploadedEntities(Map<EntityId, PhysicalEntity> byId, ImportSummary summar
     }
 
     private static String cut(String text) {
-        return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "…";
+        return Excerpt.of(text, MAX_TEXT_LENGTH);
     }
 }

@@ -1,6 +1,7 @@
 package io.hereabouts.console.upload;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
@@ -45,7 +46,7 @@ public final class UploadsApi implements AutoCloseable {
     private record Count(String name, long count) {}
 
     /** The counts of an import, or of the import that a preview simulates. */
-    private record Outcome(
+    record Outcome(
             long added,
             long replaced,
             long duplicates,
@@ -55,7 +56,7 @@ public final class UploadsApi implements AutoCloseable {
             List<UploadedEntities.Rejection> rejections,
             List<Count> categories) {}
 
-    private record Preview(
+    record Preview(
             String format,
             List<String> columns,
             Map<String, Object> options,
@@ -126,15 +127,27 @@ public final class UploadsApi implements AutoCloseable {
      * The action of a request on an upload, preview or import. It runs after the missing import options have been
      * guessed.
      */
-    private interface Use {
-        Object of(ImportGuess guess, Upload upload, Upload.Reading reading) throws Exception;
+    private interface Use<T> {
+        T of(ImportGuess guess, Upload upload, Upload.Reading reading) throws Exception;
     }
 
-    private Object read(Request request, Use use) throws Exception {
+    private <T> T read(Request request, Use<T> use) throws Exception {
         ImportChoices given = choices(request.body(JsonNode.class));
-        Upload upload = upload(request);
+        return read(upload(request), given, request.caller(), use);
+    }
+
+    /**
+     * Previews a complete upload.
+     *
+     * @throws HttpStatusException if the file or the options are refused
+     */
+    Preview preview(Upload upload, ImportChoices given, Caller caller) throws Exception {
+        return read(upload, given, caller, this::preview);
+    }
+
+    private <T> T read(Upload upload, ImportChoices given, Caller caller, Use<T> use) throws Exception {
         Upload.Reading reading = upload.newReading();
-        Shares.Permit permit = readings.acquire(request.caller().owner());
+        Shares.Permit permit = readings.acquire(caller.owner());
         try (permit) {
             ImportGuess guess = ImportGuess.of(upload.content(), upload.name(), given, reading);
             if (guess.format() == Format.OTHER) {
@@ -173,15 +186,19 @@ public final class UploadsApi implements AutoCloseable {
     }
 
     /**
-     * Reads the file without importing it. A read error is reported inside the preview instead of as an HTTP error,
-     * because the user needs the preview's columns to choose other options.
+     * Reads the file without importing it. A read error of a CSV file is reported inside the preview instead of as an
+     * HTTP error, because the user needs the preview's columns to choose other options.
      */
-    private Preview preview(ImportGuess guess, Upload upload, Upload.Reading reading) throws WorldUnavailableException {
-        String problem = guess.problem().orElse(null);
+    private Preview preview(ImportGuess guess, Upload upload, Upload.Reading reading)
+            throws WorldUnavailableException, IOException {
+        String problem = guess.problem().map(Upload::shorten).orElse(null);
         UploadedEntities read = UploadedEntities.NONE;
         try {
             read = problem == null ? entities(guess, reading) : read;
         } catch (IOException e) {
+            if (guess.format() != Format.CSV) {
+                throw e;
+            }
             problem = upload.explain(e);
         }
         Map<String, Object> options = new LinkedHashMap<>();
@@ -200,7 +217,7 @@ public final class UploadsApi implements AutoCloseable {
 
     private Outcome write(ImportGuess guess, Upload upload, Upload.Reading reading) throws Exception {
         if (guess.problem().isPresent()) {
-            throw new HttpStatusException(422, guess.problem().get());
+            throw new HttpStatusException(422, Upload.shorten(guess.problem().get()));
         }
         UploadedEntities read = entities(guess, reading);
         if (read.byId().isEmpty()) {

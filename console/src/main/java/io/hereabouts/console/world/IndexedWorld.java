@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class IndexedWorld {
 
     private static final int PAUSE_PER_SCAN = 4;
-    private static final int ENTITY_BYTES = 400;
+    private static final int ENTITY_BYTES = 250;
     private static final int VERTEX_BYTES = 40;
     private static final int PROPERTY_BYTES = 120;
 
@@ -98,8 +98,14 @@ public final class IndexedWorld {
     public static long bytes(PhysicalEntity entity) {
         return ENTITY_BYTES
                 + (long) VERTEX_BYTES * entity.geometry().getNumPoints()
-                + entity.properties().values().values().stream()
-                        .mapToLong(text -> PROPERTY_BYTES + text.length())
+                + entity.id().value().length()
+                + entity.categories().stream()
+                        .mapToLong(category -> PROPERTY_BYTES + category.path().length())
+                        .sum()
+                + entity.properties().values().entrySet().stream()
+                        .mapToLong(each -> PROPERTY_BYTES
+                                + each.getKey().length()
+                                + each.getValue().length())
                         .sum();
     }
 }

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +31,23 @@ class UploadTest {
 
             assertThat(read.summary().byCategory()).isEqualTo(Map.of("stop", 2L));
             assertThat(read.summary().duplicates()).isOne();
+        } finally {
+            upload.delete();
+        }
+    }
+
+    @Test
+    void shouldAllowProcessorTimeInProportionToTheSizeAsSent() throws IOException {
+        Upload upload = new Upload("ada", "a.csv.gz", 500_000);
+        AtomicLong seconds = new AtomicLong(100);
+        Upload.Reading reading = upload.newReading(() -> TimeUnit.SECONDS.toNanos(seconds.get()));
+        try {
+            seconds.addAndGet(14);
+            reading.featureEnded();
+            seconds.incrementAndGet();
+
+            assertThatThrownBy(reading::featureEnded).hasMessageContaining("more than 15 s");
+            assertThatThrownBy(() -> reading.read(1, 2)).hasFieldOrPropertyWithValue("status", 413);
         } finally {
             upload.delete();
         }

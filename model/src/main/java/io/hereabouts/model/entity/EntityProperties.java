@@ -36,7 +36,9 @@ public record EntityProperties(Map<String, String> values) {
     public static final EntityProperties NONE = new EntityProperties(Map.of());
 
     private static final int MAX_PROPERTIES = 256;
-    private static final int MAX_CHARACTERS = 16_384;
+
+    /** The maximum length of all names and values together. */
+    public static final int MAX_CHARACTERS = 16_384;
 
     private static final List<String> NAMING_PROPERTIES = List.of("name", "title", "label");
 

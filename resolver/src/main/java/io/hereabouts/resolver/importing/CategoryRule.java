@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.importing;
 
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityProperties;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +33,10 @@ public interface CategoryRule {
             String value = properties.get(property);
             if (value == null || value.isEmpty()) {
                 throw new IllegalArgumentException("no category: property '" + property + "' is missing");
+            }
+            if (value.length() > EntityProperties.MAX_CHARACTERS) {
+                throw new IllegalArgumentException("property '" + property + "' has " + value.length()
+                        + " characters of categories, the limit is " + EntityProperties.MAX_CHARACTERS);
             }
             return Arrays.stream(value.split(RawFeature.LIST, -1))
                     .map(path -> Category.of(under.isEmpty() ? path : under + "/" + path))

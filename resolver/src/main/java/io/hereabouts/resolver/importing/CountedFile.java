@@ -60,6 +60,11 @@ public final class CountedFile {
 
     private static final class Gunzipping extends GZIPInputStream {
 
+        /** The JDK's {@code read} calls itself for each empty gzip member, so many of them would overflow the stack. */
+        private static final int MAX_EMPTY_MEMBERS = 100;
+
+        private int depth;
+
         Gunzipping(InputStream in) throws IOException {
             super(in, 1 << 16);
         }
@@ -67,9 +72,15 @@ public final class CountedFile {
         @Override
         public int read(byte[] buffer, int offset, int length) throws IOException {
             try {
+                if (depth++ > MAX_EMPTY_MEMBERS) {
+                    throw new IOException(
+                            "the compressed file has more than " + MAX_EMPTY_MEMBERS + " empty parts in a row");
+                }
                 return super.read(buffer, offset, length);
             } catch (EOFException e) {
                 throw truncated(e);
+            } finally {
+                depth--;
             }
         }
     }

@@ -39,11 +39,11 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
      * Returns true if the file begins with the record separator RS, a Feature or a geometry. Returns false for a
      * FeatureCollection, for any other content, and for a missing file.
      */
-    public static boolean isSequence(Path file) throws IOException {
+    public static boolean isSequence(Path file, ReadProgress progress) throws IOException {
         if (!Files.isRegularFile(file)) {
             return false;
         }
-        try (InputStream in = new CountedFile(file, ReadProgress.NONE).content()) {
+        try (InputStream in = new CountedFile(file, progress).content()) {
             in.mark(1);
             if (in.read() == RECORD_SEPARATOR) {
                 return true;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param repair true to repair invalid geometries where possible, false to reject them
  * @param moving true to import a feature without a geometry as a moving entity, false to reject it
  * @param nameProperty the property or column that is copied to the property {@code name}, or null for none
- * @param limitComplexity true to reject a geometry if validating it would take far longer than reading it
+ * @param limitComplexity true to reject input that takes far more time or memory than its size suggests
  */
 public record ImportRules(
         IdRule ids,

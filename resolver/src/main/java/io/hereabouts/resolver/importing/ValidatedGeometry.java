@@ -23,6 +23,9 @@ import org.locationtech.jts.io.WKBWriter;
  */
 public record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
 
+    /** Validation copies a geometry twice, and a point of a MULTIPOINT takes forty times its size in WKT. */
+    private static final int MAX_UPLOADED_POSITIONS = 500_000;
+
     /** Thrown if a geometry has an invalid topology, and the caller has not asked for a repair. */
     static final class NotRepairedException extends IllegalArgumentException {
 
@@ -68,6 +71,10 @@ public record ValidatedGeometry(Geometry geometry, @Nullable String repaired) {
      * provided that the repair also stays within the work limit.
      */
     static ValidatedGeometry ofSent(Geometry raw, boolean repair) {
+        if (raw.getNumPoints() > MAX_UPLOADED_POSITIONS) {
+            throw new TooComplexException(
+                    "geometry is too complex: it has more than " + MAX_UPLOADED_POSITIONS + " positions");
+        }
         try {
             return ofSent(raw);
         } catch (IllegalArgumentException e) {

@@ -136,9 +136,10 @@ final class SequenceAndWktTest {
                 "'' | false"
             })
     void shouldDistinguishASequenceFromACollection(String text, boolean sequence) throws Exception {
-        assertThat(GeoJsonSequence.isSequence(Files.writeString(directory.resolve("x"), text)))
+        assertThat(GeoJsonSequence.isSequence(Files.writeString(directory.resolve("x"), text), ReadProgress.NONE))
                 .isEqualTo(sequence);
-        assertThat(GeoJsonSequence.isSequence(directory.resolve("none"))).isFalse();
+        assertThat(GeoJsonSequence.isSequence(directory.resolve("none"), ReadProgress.NONE))
+                .isFalse();
     }
 
     @Test

@@ -17,6 +17,9 @@ public final class JsonProperties {
     /** The separator between the elements of a JSON array that is stored as a single property value. */
     public static final String LIST = "\n";
 
+    /** Without this limit, a list of numbers such as {@code 1e308} would grow fifty-fold. */
+    private static final int MAX_ZEROS = 30;
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private JsonProperties() {}
@@ -64,15 +67,17 @@ public final class JsonProperties {
     }
 
     /**
-     * Returns a JSON string, number or Boolean as text. Numbers have no exponent: {@code 1e7} becomes
-     * {@code 10000000.0}.
+     * Returns a JSON string, number or Boolean as text. A number has no exponent unless it would then have more than 30
+     * zeros: {@code 1e7} becomes {@code 10000000.0}.
      */
     public static String text(JsonNode value) {
         if (!value.isFloatingPointNumber() || !Double.isFinite(value.doubleValue())) {
             return value.asText();
         }
         BigDecimal number = value.decimalValue().stripTrailingZeros();
-        return number.setScale(Math.max(1, number.scale())).toPlainString();
+        return number.scale() < -MAX_ZEROS || number.scale() - number.precision() > MAX_ZEROS
+                ? value.asText()
+                : number.setScale(Math.max(1, number.scale())).toPlainString();
     }
 
     private static boolean isText(JsonNode value) {

@@ -75,7 +75,7 @@ public final class FileFormats {
         if (OsmXmlFile.isOsmXml(file)) {
             return Format.OSM_XML;
         }
-        if (GeoJsonSequence.isSequence(file)) {
+        if (GeoJsonSequence.isSequence(file, progress)) {
             return Format.GEOJSON_SEQ;
         }
         if (!GeoJsonFile.isOtherFormat(file, progress)) {

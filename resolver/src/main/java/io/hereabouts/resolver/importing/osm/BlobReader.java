@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.importing.osm;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import crosby.binary.Fileformat;
 import java.io.Closeable;
@@ -22,11 +23,14 @@ import java.util.zip.Inflater;
 final class BlobReader implements Closeable {
 
     private static final int MAX_HEADER_BYTES = 64 << 10;
-    private static final int MAX_BYTES = 32 << 20;
+
+    /** The maximum size of a blob that the PBF format allows, both compressed and decompressed. */
+    static final int MAX_BYTES = 32 << 20;
 
     private final Path file;
     private final FileChannel channel;
     private final long size;
+    private final int maxBytes;
 
     private int number = -1;
     private long begin;
@@ -34,11 +38,12 @@ final class BlobReader implements Closeable {
     private int dataSize;
     private String type = "";
 
-    BlobReader(Path file) throws IOException {
+    BlobReader(Path file, int maxBytes) throws IOException {
         if (!Files.isRegularFile(file)) {
             throw new NoSuchFileException(file.toString(), null, "no such file");
         }
         this.file = file;
+        this.maxBytes = maxBytes;
         this.channel = FileChannel.open(file, StandardOpenOption.READ);
         this.size = channel.size();
     }
@@ -68,8 +73,8 @@ final class BlobReader implements Closeable {
         } catch (InvalidProtocolBufferException e) {
             throw malformed("not PBF: " + e.getMessage());
         }
-        if (dataSize < 0 || dataSize > MAX_BYTES) {
-            throw malformed("a blob of " + dataSize + " bytes, the limit is " + MAX_BYTES);
+        if (dataSize < 0 || dataSize > maxBytes) {
+            throw malformed("a blob of " + dataSize + " bytes, the limit is " + maxBytes);
         }
         next = begin + Integer.BYTES + headerSize + dataSize;
         if (next > size) {
@@ -100,7 +105,7 @@ final class BlobReader implements Closeable {
     /** Reads and decompresses the content of the current blob. */
     ByteString content() throws IOException {
         try {
-            Fileformat.Blob blob = Fileformat.Blob.parseFrom(bytes(next - dataSize, dataSize));
+            Fileformat.Blob blob = blob();
             return switch (blob.getDataCase()) {
                 case RAW -> blob.getRaw();
                 case ZLIB_DATA -> inflated(blob.getZlibData(), blob.getRawSize());
@@ -117,17 +122,19 @@ final class BlobReader implements Closeable {
      */
     long contentSize() throws IOException {
         try {
-            return Math.max(
-                    dataSize,
-                    Fileformat.Blob.parseFrom(bytes(next - dataSize, dataSize)).getRawSize());
+            return Math.max(dataSize, blob().getRawSize());
         } catch (InvalidProtocolBufferException e) {
             throw malformed("not PBF: " + e.getMessage());
         }
     }
 
+    private Fileformat.Blob blob() throws IOException {
+        return DiscardUnknownFieldsParser.wrap(Fileformat.Blob.parser()).parseFrom(bytes(next - dataSize, dataSize));
+    }
+
     private ByteString inflated(ByteString packed, int rawSize) throws IOException {
-        if (rawSize < 0 || rawSize > MAX_BYTES) {
-            throw malformed("a blob of " + rawSize + " bytes, the limit is " + MAX_BYTES);
+        if (rawSize < 0 || rawSize > maxBytes) {
+            throw malformed("a blob of " + rawSize + " bytes, the limit is " + maxBytes);
         }
         Inflater inflater = new Inflater();
         try {

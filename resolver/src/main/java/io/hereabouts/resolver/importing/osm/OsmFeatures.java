@@ -1,15 +1,20 @@
 package io.hereabouts.resolver.importing.osm;
 
 import io.hereabouts.resolver.importing.CategoryRule;
+import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.RawFeature;
 import io.hereabouts.resolver.importing.RawFeature.Kind;
 import io.hereabouts.resolver.importing.ReadProgress;
 import io.hereabouts.resolver.importing.Shape;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,15 @@ final class OsmFeatures implements RawFeature.Source {
     private static final int PASSES = 4;
     private static final String NO_CATEGORY = "no category";
 
+    /**
+     * The maximum number of entries on the heap if the rules limit complexity. An entry takes about 100 bytes, so a tag
+     * is one entry, a feature is several, and many ids share one.
+     */
+    private static final int MAX_ENTRIES = 1_000_000;
+
+    private static final int ENTRIES_PER_FEATURE = 4;
+    private static final int IDS_PER_ENTRY = 12;
+
     private enum Stage {
         BEFORE,
         NODES,
@@ -43,15 +57,23 @@ final class OsmFeatures implements RawFeature.Source {
     private final CategoryRule categories;
     private final MemberWays members = new MemberWays();
     private final NodeLocations locations = new NodeLocations();
-    private final OsmShapes shapes = new OsmShapes(locations, members);
+    private final OsmShapes shapes;
+    private final boolean isLimited;
     private final Queue<AreaRelation> relations = new ArrayDeque<>();
-    private final Queue<RawFeature> ready = new ArrayDeque<>();
+
+    /** The features of the current block. Their geometries are built one at a time, when they are requested. */
+    private final Queue<Supplier<RawFeature>> ready = new ArrayDeque<>();
+
+    private long entriesOfRelations;
+    private long entriesOfReady;
     private Stage stage = Stage.BEFORE;
 
-    OsmFeatures(BlobReader blobs, CategoryRule categories, ReadProgress progress) throws IOException {
+    OsmFeatures(BlobReader blobs, ImportRules rules, ReadProgress progress) throws IOException {
         this.blobs = blobs;
         this.pass = new OsmPass(blobs, progress, PASSES);
-        this.categories = categories;
+        this.categories = rules.categories();
+        this.isLimited = rules.limitComplexity();
+        this.shapes = new OsmShapes(locations, members, isLimited);
     }
 
     @Override
@@ -59,12 +81,15 @@ final class OsmFeatures implements RawFeature.Source {
         try {
             while (ready.isEmpty() && advance()) {
                 // A block may contain no feature, so continue with the next block.
+                entriesOfReady = 0;
             }
         } catch (IndexOutOfBoundsException e) {
             // A corrupt block refers to an index beyond the end of one of its lists.
             throw pass.malformed(e);
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
         }
-        return ready.poll();
+        return ready.isEmpty() ? null : ready.remove().get();
     }
 
     @Override
@@ -106,7 +131,7 @@ final class OsmFeatures implements RawFeature.Source {
                 if (relation == null) {
                     return false;
                 }
-                ready.add(shapes.relation(relation));
+                ready.add(() -> shapes.relation(relation));
             }
         }
         return true;
@@ -120,6 +145,7 @@ final class OsmFeatures implements RawFeature.Source {
                 if (AreaRelation.isArea(tags) && isWanted(tags, Shape.AREA)) {
                     AreaRelation area = AreaRelation.of(id, withoutType(tags), pass.position(), relation, block);
                     relations.add(area);
+                    keep(ENTRIES_PER_FEATURE + tags.size() + area.ways().length / IDS_PER_ENTRY);
                     for (long way : area.ways()) {
                         members.need(way);
                     }
@@ -149,6 +175,7 @@ final class OsmFeatures implements RawFeature.Source {
                 boolean member = members.isNeeded(id);
                 if (member) {
                     members.put(id, nodes);
+                    keep(nodes.length / IDS_PER_ENTRY);
                 }
                 if (member || (!tags.isEmpty() && isWanted(tags, AreaRule.shape(nodes, tags)))) {
                     for (long node : nodes) {
@@ -164,7 +191,7 @@ final class OsmFeatures implements RawFeature.Source {
         locations.put(id, lon, lat);
         if (!tags.isEmpty()) {
             if (isWanted(tags, Shape.POINT)) {
-                ready.add(shapes.node(id, lon, lat, tags, pass.position()));
+                queue(tags, position -> shapes.node(id, lon, lat, tags, position));
             } else {
                 leaveOut("node/" + id, NO_CATEGORY);
             }
@@ -174,7 +201,7 @@ final class OsmFeatures implements RawFeature.Source {
     private void way(long id, long[] nodes, Map<String, String> tags) {
         if (!tags.isEmpty()) {
             if (isWanted(tags, AreaRule.shape(nodes, tags))) {
-                ready.add(shapes.way(id, nodes, tags, pass.position()));
+                queue(tags, position -> shapes.way(id, nodes, tags, position));
             } else {
                 leaveOut("way/" + id, NO_CATEGORY);
             }
@@ -182,7 +209,26 @@ final class OsmFeatures implements RawFeature.Source {
     }
 
     private void leaveOut(String id, String reason) {
-        ready.add(RawFeature.without(Kind.LEFT_OUT, pass.position(), id, Map.of(), reason));
+        queue(Map.of(), position -> RawFeature.without(Kind.LEFT_OUT, position, id, Map.of(), reason));
+    }
+
+    private void queue(Map<String, String> tags, Function<String, RawFeature> atPosition) {
+        String position = pass.position();
+        ready.add(() -> atPosition.apply(position));
+        entriesOfReady += ENTRIES_PER_FEATURE + tags.size();
+        requireFewEntries();
+    }
+
+    private void keep(long entries) {
+        entriesOfRelations += entries;
+        requireFewEntries();
+    }
+
+    private void requireFewEntries() {
+        if (isLimited && entriesOfRelations + entriesOfReady > MAX_ENTRIES) {
+            throw new UncheckedIOException(blobs.malformed(
+                    "too many relations, or features in one block, for an upload; use 'hereabouts world import'"));
+        }
     }
 
     /**
@@ -190,6 +236,10 @@ final class OsmFeatures implements RawFeature.Source {
      * the feature is built and later reported as invalid.
      */
     private boolean isWanted(Map<String, String> tags, Shape shape) {
+        if (isLimited) {
+            // All features of a block can share one huge tag, so the listener must be able to stop within a block.
+            pass.reportProgress();
+        }
         try {
             return !categories.apply(tags, shape).isEmpty();
         } catch (IllegalArgumentException e) {

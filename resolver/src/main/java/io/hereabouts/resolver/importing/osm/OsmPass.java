@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.importing.osm;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import crosby.binary.Osmformat;
 import io.hereabouts.resolver.importing.ReadProgress;
@@ -65,7 +66,7 @@ final class OsmPass {
     @Nullable
     OsmBlock next() throws IOException {
         while (blobs.next()) {
-            progress.read(pass * blobs.size() + blobs.end(), passes * blobs.size());
+            reportProgress();
             if (wanted != null && !wanted.get(blobs.number())) {
                 continue;
             }
@@ -80,6 +81,11 @@ final class OsmPass {
             }
         }
         return null;
+    }
+
+    /** Reports the current position to the listener, which may stop the reading by throwing an exception. */
+    void reportProgress() {
+        progress.read(pass * blobs.size() + blobs.end(), passes * blobs.size());
     }
 
     private OsmBlock noted(OsmBlock block) {
@@ -106,7 +112,8 @@ final class OsmPass {
     private Osmformat.HeaderBlock header() throws IOException {
         ByteString content = blobs.content();
         try {
-            return Osmformat.HeaderBlock.parseFrom(content);
+            return DiscardUnknownFieldsParser.wrap(Osmformat.HeaderBlock.parser())
+                    .parseFrom(content);
         } catch (InvalidProtocolBufferException e) {
             throw blobs.malformed("not PBF: " + e.getMessage());
         }
@@ -115,7 +122,9 @@ final class OsmPass {
     private Osmformat.PrimitiveBlock block() throws IOException {
         ByteString content = blobs.content();
         try {
-            return Osmformat.PrimitiveBlock.parseFrom(content);
+            // An unknown field of two bytes would take hundreds of bytes of heap.
+            return DiscardUnknownFieldsParser.wrap(Osmformat.PrimitiveBlock.parser())
+                    .parseFrom(content);
         } catch (InvalidProtocolBufferException e) {
             throw blobs.malformed("not PBF: " + e.getMessage());
         }

@@ -27,6 +27,12 @@ public record OsmPbfFile(Path file, ImportRules rules) implements LocalFile {
      */
     private static final byte[] MAGIC = "\n\tOSMHeader".getBytes(StandardCharsets.US_ASCII);
 
+    /** The maximum size of a block if the rules limit complexity. A parsed block can be forty times as large. */
+    private static final int MAX_LIMITED_BLOCK_BYTES = 8 << 20;
+
+    /** The size that is counted for a smaller block, because even an empty block takes time to read. */
+    private static final int MIN_BLOCK_BYTES = 8 << 10;
+
     /** Returns true if the file exists and begins with a PBF header. */
     public static boolean isPbf(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
@@ -39,12 +45,17 @@ public record OsmPbfFile(Path file, ImportRules rules) implements LocalFile {
         }
     }
 
-    /** Returns the total size in bytes of the blocks of a PBF file after decompression. */
-    public static long unpackedSize(Path file) throws IOException {
-        try (BlobReader blobs = new BlobReader(file)) {
+    /**
+     * Returns the total size in bytes of the blocks of a PBF file after decompression. Each block counts as at least
+     * 8 KiB.
+     *
+     * @param limit the size beyond which counting stops
+     */
+    public static long unpackedSize(Path file, long limit) throws IOException {
+        try (BlobReader blobs = new BlobReader(file, BlobReader.MAX_BYTES)) {
             long size = 0;
-            while (blobs.next()) {
-                size += blobs.contentSize();
+            while (size <= limit && blobs.next()) {
+                size += Math.max(MIN_BLOCK_BYTES, blobs.contentSize());
             }
             return size;
         }
@@ -64,9 +75,10 @@ public record OsmPbfFile(Path file, ImportRules rules) implements LocalFile {
 
     @Override
     public FeatureReader open(ReadProgress progress) throws IOException {
-        BlobReader blobs = new BlobReader(file);
+        BlobReader blobs =
+                new BlobReader(file, rules.limitComplexity() ? MAX_LIMITED_BLOCK_BYTES : BlobReader.MAX_BYTES);
         try {
-            return new FeatureReader(new OsmFeatures(blobs, rules.categories(), progress), rules);
+            return new FeatureReader(new OsmFeatures(blobs, rules, progress), rules);
         } catch (IOException e) {
             blobs.close();
             throw e;

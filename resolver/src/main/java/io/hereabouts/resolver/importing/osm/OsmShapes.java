@@ -1,9 +1,12 @@
 package io.hereabouts.resolver.importing.osm;
 
+import io.hereabouts.model.cost.NodingCost;
+import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.resolver.importing.RawFeature;
 import io.hereabouts.resolver.importing.RawFeature.Kind;
 import io.hereabouts.resolver.importing.Shape;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -12,6 +15,7 @@ import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.CoordinateXY;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryFactory;
+import org.locationtech.jts.geom.LineString;
 
 /**
  * A builder of the geometries of OpenStreetMap nodes, ways and relations from the locations of their nodes. Not
@@ -21,11 +25,18 @@ final class OsmShapes {
 
     private static final int NAMED = 3;
 
+    // These two limits apply to one way or relation if complexity is limited. Assembling an area takes about 1 kB for
+    // each node, and time in proportion to the square of the number of rings.
+    private static final int MAX_NODES = 200_000;
+    private static final int MAX_WAYS = 32_000;
+
     private final GeometryFactory factory = new GeometryFactory();
     private final NodeLocations locations;
     private final MemberWays members;
+    private final boolean isLimited;
 
-    OsmShapes(NodeLocations locations, MemberWays members) {
+    OsmShapes(NodeLocations locations, MemberWays members, boolean isLimited) {
+        this.isLimited = isLimited;
         this.locations = locations;
         this.members = members;
     }
@@ -37,6 +48,9 @@ final class OsmShapes {
 
     RawFeature way(long id, long[] nodes, Map<String, String> tags, String position) {
         String name = "way/" + id;
+        if (isLimited && nodes.length > MAX_NODES) {
+            return tooLarge(position, name, tags);
+        }
         List<String> missing = new ArrayList<>();
         Coordinate[] line = line(nodes, missing);
         if (line == null) {
@@ -51,18 +65,19 @@ final class OsmShapes {
             return RawFeature.of(position, name, tags, factory.createLineString(line));
         }
         Geometry polygon = factory.createPolygon(line);
-        if (polygon.isValid()) {
+        if ((!isLimited || isCheap(polygon)) && polygon.isValid()) {
             // Nearly all closed ways are valid polygons, and assembling them with Rings would be much slower.
             return RawFeature.of(position, name, tags, polygon);
         }
-        Rings rings = new Rings(factory);
-        rings.add(line);
-        return area(rings, position, name, tags);
+        return area(List.<Coordinate[]>of(line), position, name, tags);
     }
 
     RawFeature relation(AreaRelation relation) {
         String name = "relation/" + relation.id();
-        Rings rings = new Rings(factory);
+        if (isLimited && (relation.ways().length > MAX_WAYS || countNodes(relation) > MAX_NODES)) {
+            return tooLarge(relation.position(), name, relation.tags());
+        }
+        List<Coordinate[]> lines = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         List<String> missingNodes = new ArrayList<>();
         for (long way : relation.ways()) {
@@ -70,19 +85,46 @@ final class OsmShapes {
             Coordinate[] line = nodes == null ? null : line(nodes, missingNodes);
             if (line == null) {
                 missing.add("way/" + way);
-            } else {
-                rings.add(line);
+            } else if (line.length > 1) {
+                lines.add(line);
             }
         }
         if (!missing.isEmpty()) {
             String reason = misses("relation", missing, relation.ways().length, "member ways or their nodes");
             return RawFeature.without(Kind.INCOMPLETE, relation.position(), name, relation.tags(), reason);
         }
-        return area(rings, relation.position(), name, relation.tags());
+        return area(lines, relation.position(), name, relation.tags());
     }
 
-    private static RawFeature area(Rings rings, String position, String name, Map<String, String> tags) {
+    private long countNodes(AreaRelation relation) {
+        return Arrays.stream(relation.ways())
+                .mapToObj(members::nodes)
+                .mapToLong(nodes -> nodes == null ? 0 : nodes.length)
+                .sum();
+    }
+
+    private static RawFeature tooLarge(String position, String name, Map<String, String> tags) {
+        String reason = "geometry is too complex: it has more than " + MAX_NODES + " nodes or " + MAX_WAYS + " ways";
+        return RawFeature.without(Kind.BAD, position, name, tags, reason);
+    }
+
+    private static boolean isCheap(Geometry polygon) {
         try {
+            NodingCost.requireCheapNoding(polygon);
+            return true;
+        } catch (TooComplexException e) {
+            return false;
+        }
+    }
+
+    private RawFeature area(List<Coordinate[]> lines, String position, String name, Map<String, String> tags) {
+        try {
+            if (isLimited) {
+                NodingCost.requireCheapOverlay(factory.createMultiLineString(
+                        lines.stream().map(factory::createLineString).toArray(LineString[]::new)));
+            }
+            Rings rings = new Rings(factory);
+            lines.forEach(rings::add);
             Rings.Area area = rings.area();
             Coordinate at = area.crossing();
             RawFeature.Problem problem = at == null

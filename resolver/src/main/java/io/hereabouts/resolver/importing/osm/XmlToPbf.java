@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
-import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
@@ -28,6 +27,14 @@ import javax.xml.stream.XMLStreamReader;
 final class XmlToPbf {
 
     private static final int XML_ELEMENTS_PER_BLOCK = 8_000;
+    private static final int BYTES_PER_BLOCK = 1 << 20;
+
+    /** The maximum size of one node, way or relation. OpenStreetMap itself allows only 32,000 members. */
+    private static final int MAX_ELEMENT_BYTES = 4 << 20;
+
+    /** The bytes that are counted for a reference to a node or way, and for a string besides its content. */
+    private static final int ENTRY_BYTES = 10;
+
     private static final Pattern NUMBER = Pattern.compile("[-+\\d.]{1,64}([eE][-+]?\\d{1,3})?");
 
     private final XMLStreamReader xml;
@@ -35,6 +42,7 @@ final class XmlToPbf {
     private final Osmformat.PrimitiveGroup.Builder group = Osmformat.PrimitiveGroup.newBuilder();
     private final Osmformat.StringTable.Builder strings = Osmformat.StringTable.newBuilder();
     private int elementsInBlock;
+    private int bytesInBlock;
 
     private XmlToPbf(XMLStreamReader xml, OutputStream out) {
         this.xml = xml;
@@ -49,10 +57,8 @@ final class XmlToPbf {
      *     the file and the line
      */
     static void convert(Path file, InputStream in, OutputStream out) throws IOException {
-        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         try {
-            new XmlToPbf(factory.createXMLStreamReader(in), out).convert();
+            new XmlToPbf(new BoundedXml(in), out).convert();
         } catch (XMLStreamException e) {
             String line =
                     e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNumber();
@@ -72,7 +78,7 @@ final class XmlToPbf {
                 case "remark" -> remark(xml.getElementText().strip());
                 default -> {}
             }
-            if (elementsInBlock >= XML_ELEMENTS_PER_BLOCK) {
+            if (elementsInBlock >= XML_ELEMENTS_PER_BLOCK || bytesInBlock >= BYTES_PER_BLOCK) {
                 endBlock();
             }
         }
@@ -129,6 +135,7 @@ final class XmlToPbf {
      */
     private Children children(String kind) throws XMLStreamException {
         Children children = new Children();
+        int bytesBefore = bytesInBlock;
         while (xml.next() != XMLStreamConstants.END_ELEMENT
                 || !xml.getLocalName().equals(kind)) {
             if (!xml.isStartElement()) {
@@ -144,6 +151,11 @@ final class XmlToPbf {
             } else if (child.equals("member") && attribute("type").equals("way")) {
                 children.refer(number("ref").longValue());
                 children.roles.add(string(attribute("role")));
+            }
+            if (bytesInBlock - bytesBefore + ENTRY_BYTES * children.deltas.size() > MAX_ELEMENT_BYTES) {
+                throw new XMLStreamException(
+                        "<" + kind + "> has more than " + (MAX_ELEMENT_BYTES >> 20) + " MiB of tags and references",
+                        xml.getLocation());
             }
         }
         return children;
@@ -176,7 +188,9 @@ final class XmlToPbf {
     }
 
     private int string(String text) {
-        return strings.addS(ByteString.copyFromUtf8(text)).getSCount() - 1;
+        ByteString bytes = ByteString.copyFromUtf8(text);
+        bytesInBlock += ENTRY_BYTES + bytes.size();
+        return strings.addS(bytes).getSCount() - 1;
     }
 
     private void endBlock() throws IOException {
@@ -188,6 +202,7 @@ final class XmlToPbf {
         strings.clear();
         group.clear();
         elementsInBlock = 0;
+        bytesInBlock = 0;
     }
 
     /**

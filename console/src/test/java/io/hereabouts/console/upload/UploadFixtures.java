@@ -1,0 +1,83 @@
+package io.hereabouts.console.upload;
+
+import com.google.protobuf.ByteString;
+import crosby.binary.Fileformat;
+import crosby.binary.Osmformat;
+import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.resolver.importing.guess.ImportChoices;
+import io.hereabouts.resolver.world.ResolutionLimits;
+import io.hereabouts.resolver.world.memory.InMemoryWorld;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Builds files, and previews them as the console does. */
+final class UploadFixtures {
+
+    private static final Caller WRITER = new Caller(Optional.of("ada"), Set.of(Permission.WRITE_WORLD), false, false);
+
+    private UploadFixtures() {}
+
+    static UploadsApi.Preview preview(String name, byte[] content) throws Exception {
+        Upload upload = new Upload("ada", name, content.length);
+        try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+                UploadsApi api = new UploadsApi(world, changes -> {})) {
+            upload.append(0, content);
+            return api.preview(upload, new ImportChoices(Map.of()), WRITER);
+        } finally {
+            upload.delete();
+        }
+    }
+
+    /** Returns {@code head}, then {@code piece} as often as {@code times} says, and then {@code tail}. */
+    static byte[] repeated(byte[] head, byte[] piece, int times, byte[] tail) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        all.writeBytes(head);
+        for (int i = 0; i < times; i++) {
+            all.writeBytes(piece);
+        }
+        all.writeBytes(tail);
+        return all.toByteArray();
+    }
+
+    /** Returns an uncompressed PBF file with one block. The strings 1 and 2 of the block are a tag for a building. */
+    static byte[] pbf(Osmformat.PrimitiveGroup.Builder group) {
+        var strings = Osmformat.StringTable.newBuilder();
+        for (String text : new String[] {"", "building", "yes"}) {
+            strings.addS(ByteString.copyFromUtf8(text));
+        }
+        var block =
+                Osmformat.PrimitiveBlock.newBuilder().setStringtable(strings).addPrimitivegroup(group);
+        return repeated(
+                blob("OSMHeader", ByteString.EMPTY),
+                blob("OSMData", block.build().toByteString()),
+                1,
+                new byte[0]);
+    }
+
+    static byte[] blob(String type, ByteString content) {
+        byte[] blob = Fileformat.Blob.newBuilder().setRaw(content).build().toByteArray();
+        byte[] header = Fileformat.BlobHeader.newBuilder()
+                .setType(type)
+                .setDatasize(blob.length)
+                .build()
+                .toByteArray();
+        return ByteBuffer.allocate(Integer.BYTES + header.length + blob.length)
+                .putInt(header.length)
+                .put(header)
+                .put(blob)
+                .array();
+    }
+
+    /** Returns a group of buildings that are nodes, each of which takes six bytes. */
+    static Osmformat.PrimitiveGroup.Builder buildings(int count) {
+        var nodes = Osmformat.DenseNodes.newBuilder();
+        for (int i = 0; i < count; i++) {
+            nodes.addId(1).addLon(1).addLat(1).addKeysVals(1).addKeysVals(2).addKeysVals(0);
+        }
+        return Osmformat.PrimitiveGroup.newBuilder().setDense(nodes);
+    }
+}
