@@ -206,19 +206,22 @@ tests:
         exp_samples:
           - {labels: '{}', value: 1}
 
-  - name: a tracker that stays behind or stale, not one that recovers
+  - name: a tracker that stays behind, stale or full, not one that recovers
     interval: 1m
     input_series:
       - {series: 'hereabouts_tracker_lag{instance="a"}', values: 20000x9}
       - {series: 'hereabouts_tracker_lag{instance="b"}', values: 20000x3 0x5}
       - {series: 'hereabouts_tracker_collection_stale{instance="c",collection="sites"}', values: 1x9}
       - {series: 'hereabouts_tracker_collection_stale{instance="d",collection="sites"}', values: 1x3 0x5}
+      - {series: 'hereabouts_tracker_full{instance="e"}', values: 1x9}
+      - {series: 'hereabouts_tracker_full{instance="f"}', values: 1x3 0x5}
     promql_expr_test:
       - expr: sum by (alertname, instance) (ALERTS{alertname=~"Hereabouts(Tracker|Collection).*",alertstate="firing"})
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="HereaboutsTrackerLag",instance="a"}', value: 1}
           - {labels: '{alertname="HereaboutsCollectionStale",instance="c"}', value: 1}
+          - {labels: '{alertname="HereaboutsTrackerFull",instance="e"}', value: 1}
 
   - name: interests that keep waiting
     interval: 1m

@@ -126,6 +126,14 @@ groups:
           summary: "{{ $labels.instance }} is {{ $value | humanize }} publications behind"
           description: Events are late. Add trackers, or raise tracker.threads.
 
+      - alert: HereaboutsTrackerFull
+        expr: hereabouts_tracker_full > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} ignores new entities"
+          description: Run 'hereabouts doctor' to see whose. Forget entities, or raise tracker.max-entities.
+
       - alert: HereaboutsCollectionStale
         expr: hereabouts_tracker_collection_stale > 0
         for: 5m

@@ -31,11 +31,6 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink {
         this.backpressure = backpressure;
     }
 
-    @Override
-    public CompletableFuture<Void> write(int qos, String key, Publication publication, boolean isWill) {
-        return write(null, qos, key, publication, isWill);
-    }
-
     /**
      * Appends a publication, and returns a future that completes when it is synced to disk. The size limit is not
      * checked here: a publication that the edge has accepted is written even if the journal has filled up since.

@@ -31,6 +31,7 @@ import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.Framing;
@@ -203,6 +204,7 @@ class StateApiIT {
     @Test
     void shouldPublishRequestsToForgetAndSayThatNoTrackerReadsThem() throws Exception {
         admin.expect(204, "DELETE", "state/bus%2F9", "");
+        assertThat(command("--forget", "--prefix", "van/", "--limit", "9")).isEqualTo("forgot 2 entities\n");
         assertThat(command("--forget", "--prefix", "van/")).isEqualTo("forgot 2 entities\n");
 
         List<String> forgotten = new ArrayList<>();
@@ -210,11 +212,12 @@ class StateApiIT {
             assertThat(new String(record.value(), UTF_8)).contains(TrackerTopics.FORGET);
             forgotten.add(new String(record.key(), UTF_8));
         });
-        assertThat(forgotten).containsExactlyInAnyOrder("bus/9", "van/1 +%", "van/2");
+        String byPrefix = new String(Keys.forgetPrefix(), UTF_8);
+        assertThat(forgotten).containsExactlyInAnyOrder("bus/9", "van/1 +%", "van/2", byPrefix, byPrefix);
         // The lag also counts the probe that each of the two partitions begins with.
         await().untilAsserted(
                         () -> assertThat(admin.expect(200, "GET", "state", "").path("behind"))
-                                .hasToString("{\"tracker\":\"stopped\",\"records\":5}"));
+                                .hasToString("{\"tracker\":\"stopped\",\"records\":7}"));
         assertThat(admin.expect(404, "GET", "state/bus%2F9", "").toString()).contains("no tracker is running");
         assertThatThrownBy(() -> command("--forget", "--prefix", "")).hasMessageContaining("--all");
     }
@@ -238,7 +241,8 @@ class StateApiIT {
             assertThat(admin.expect(400, "GET", path, "").path("error").asText())
                     .matches("(offset|limit): .*");
         }
-        for (String body : List.of("", "{}", "{'entities':[null]}", "{'entities':[{}]}")) {
+        for (String body :
+                List.of("", "{}", "{'entities':[null]}", "{'entities':[{}]}", "{'entities':[],'prefix':''}")) {
             admin.expect(400, "POST", "state/forget", body);
             admin.expect(400, "POST", "state", body);
         }

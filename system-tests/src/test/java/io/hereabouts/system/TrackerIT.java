@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.security.PasswordHash;
+import io.hereabouts.cli.admin.DoctorCommand;
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
@@ -21,6 +23,8 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +37,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /**
  * Tests the tracker in the embedded stack, from a device's PUBLISH to events over MQTT and the latest state over HTTP.
@@ -61,6 +67,23 @@ class TrackerIT {
               vans: {topic: 'fleet/#', after: 3}
             """
                     .formatted("detect: 'enter,exit,inside,dwell,cross', dwell: 150, hysteresis: 30");
+
+    private static final String SECURITY =
+            """
+            users:
+              gw: {password: '%s', roles: [gateway]}
+            anonymous: {roles: [operator]}
+            roles:
+              gateway:
+                publish: [{topics: 'gw/#', about: {entities: ['gw/*']}}]
+              operator:
+                publish: [{topics: '#', about: anything}]
+                subscribe: [{topics: ['#', '$hereabouts/events/#'], geofences: true}]
+                permissions: [read-world, write-world, read-state, administer]
+            """
+                    .formatted(PasswordHash.of("secret"));
+
+    private static final int MAX_ENTITIES = 100;
 
     private final Started started = new Started();
     private final Random random = new Random(55);
@@ -84,6 +107,7 @@ class TrackerIT {
                             .formatted(lon, lat, lon + 0.004, lat - 0.003)));
         }
         file = Files.writeString(directory.resolve("tracker.yaml"), FILE);
+        Path security = Files.writeString(directory.resolve("security.yaml"), SECURITY);
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
@@ -94,6 +118,8 @@ class TrackerIT {
                         "console.port", "0",
                         "topics.partitions", "2",
                         "security.reload", "100ms",
+                        "security.file", security.toString(),
+                        "tracker.max-entities", String.valueOf(MAX_ENTITIES),
                         "tracker.file", file.toString()),
                 Map.of());
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
@@ -240,6 +266,51 @@ class TrackerIT {
                 .until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 404);
         assertThat(api.expect(200, "GET", "events?entity=walker%2F0", "").path("events"))
                 .isEmpty();
+    }
+
+    @Test
+    @Order(9)
+    void shouldAdmitOthersAndAlarmTheOperatorWhenOneUserFloodsTheTracker() throws Exception {
+        MqttTestClient flood = started.add(MqttTestClient.builder(stack.mqttPort(), "flood")
+                .credentials("gw", "secret")
+                .build()
+                .connect());
+        IntStream.range(0, 2 * MAX_ENTITIES)
+                .mapToObj(i -> flood.publishAsync("gw/status", 1, "{}", "gw/" + i))
+                .toList()
+                .forEach(CompletableFuture::join);
+        String refusal = "The tracker ignores new entities of user gw";
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(warnings()).contains(refusal));
+        assertThat(metrics.get("hereabouts.tracker.full").gauge().value()).isOne();
+        assertThat(doctor()).containsPattern("(?m)^FAILED +tracker +" + refusal + ".* such as gw/");
+
+        gateway.publish("fleet/9", AT_LEAST_ONCE, "{}", "entity", "van/9", "location", "geo:48.1,11.5");
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> api.send("GET", "state/van%2F9", "").statusCode() == 200);
+
+        api.expect(200, "POST", "state/forget", "{'prefix': 'gw/'}");
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            assertThat(api.expect(200, "GET", "state", "").findValuesAsText("id"))
+                    .contains("van/9")
+                    .noneMatch(id -> id.startsWith("gw/"));
+            assertThat(warnings()).doesNotContain(refusal);
+        });
+    }
+
+    private String warnings() throws Exception {
+        return api.expect(200, "GET", "overview", "").path("warnings").toString();
+    }
+
+    private String doctor() throws Exception {
+        DoctorCommand command = new DoctorCommand();
+        StringWriter out = new StringWriter();
+        new CommandLine(command)
+                .setOut(new PrintWriter(out, true))
+                .parseArgs(
+                        "--kafka=" + stack.kafkaServers(), "--set=topics.partitions=2", "--port=" + stack.mqttPort());
+        assertThat(command.call()).isOne();
+        return out.toString();
     }
 
     private static List<String> notReady(ProcessHealth health) {

@@ -7,8 +7,13 @@ import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueIterator;
@@ -19,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the state of entities in the Kafka Streams state store of one task. It encodes the states, caches
- * the recently written ones, and counts the entities for the {@link EntityQuota}. Confined to the task's stream thread.
+ * the recently written ones, counts the entities for the {@link EntityQuota}, and carries out {@link ForgetRequest}s.
+ * Confined to the task's stream thread.
  */
 final class EntityStore implements AutoCloseable {
 
@@ -34,6 +40,15 @@ final class EntityStore implements AutoCloseable {
     private static final int DECODED_OVERHEAD_BYTES = 600;
 
     /**
+     * The pages of forgotten entities that may be deleted to admit new entities, between two calls of
+     * {@link #continueForgetting}. More pages could make a transaction time out.
+     */
+    private static final int MAX_EARLY_PAGES = 20;
+
+    /** The lower bound of all entity ids, which excludes the keys of {@link ForgetRequest}s. */
+    private static final String FIRST_ID = " ";
+
+    /**
      * A cached entity state.
      *
      * @param weight the estimated heap that the state uses, in bytes
@@ -42,6 +57,11 @@ final class EntityStore implements AutoCloseable {
 
     private final KeyValueStore<String, byte[]> store;
     private final EntityQuota quota;
+    private final Consumer<String> onDelete;
+    private final Map<String, Long> entitiesByOwner = new HashMap<>();
+
+    /** The incomplete requests to forget entities, each with the id at which it continues. */
+    private final Map<ForgetRequest, String> forgetting = new LinkedHashMap<>();
 
     /**
      * A cache of the most recently written entities. Without it, reading and decoding the stored state would take a
@@ -49,14 +69,15 @@ final class EntityStore implements AutoCloseable {
      */
     private final Cache<String, Decoded> recent;
 
-    private long size;
+    private int earlyPages;
 
     /**
-     * Wraps a state store, and counts the entities in it. Counting takes about a second per million entities.
+     * Wraps a state store, and counts the entities in it. Counting takes a few seconds per million entities.
      *
      * @param cacheBytes the maximum heap in bytes for the cache of decoded entities
+     * @param onDelete is called with the id of each entity that is deleted, for whichever reason
      */
-    EntityStore(KeyValueStore<String, byte[]> store, EntityQuota quota, long cacheBytes) {
+    EntityStore(KeyValueStore<String, byte[]> store, EntityQuota quota, long cacheBytes, Consumer<String> onDelete) {
         this.recent = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .maximumWeight(cacheBytes)
@@ -64,10 +85,18 @@ final class EntityStore implements AutoCloseable {
                 .build();
         this.store = store;
         this.quota = quota;
+        this.onDelete = onDelete;
+        quota.addTasks(1);
         try (KeyValueIterator<String, byte[]> all = store.all()) {
-            all.forEachRemaining(entry -> size++);
+            all.forEachRemaining(entry -> {
+                if (entry.key.startsWith(ForgetRequest.KEY_PREFIX)) {
+                    ForgetRequest request = ForgetRequest.ofKey(entry.key);
+                    forgetting.put(request, request.prefix());
+                } else {
+                    count(ownerOf(entry.value), entry.key, 1);
+                }
+            });
         }
-        quota.taskOpened(size);
     }
 
     /** Returns the state of an entity; null if there is none. The caller must not change the result. */
@@ -75,7 +104,7 @@ final class EntityStore implements AutoCloseable {
     TrackedEntity get(String entity) {
         Decoded cached = recent.getIfPresent(entity);
         if (cached != null) {
-            return cached.state;
+            return unlessForgotten(entity, cached.state);
         }
         byte[] bytes = store.get(entity);
         return bytes == null ? null : decode(entity, bytes);
@@ -83,12 +112,34 @@ final class EntityStore implements AutoCloseable {
 
     private @Nullable TrackedEntity decode(String entity, byte[] bytes) {
         try {
-            return Framing.decode(bytes, TrackedEntity.class);
+            return unlessForgotten(entity, Framing.decode(bytes, TrackedEntity.class));
         } catch (UndecodableException e) {
             LOG.error("Deleting the state of {}, because it cannot be read: {}", entity, e.getMessage());
             delete(entity);
             return null;
         }
+    }
+
+    /** Returns the state, unless an incomplete {@link ForgetRequest} covers it. In that case the entity is deleted. */
+    private @Nullable TrackedEntity unlessForgotten(String entity, TrackedEntity state) {
+        for (ForgetRequest request : forgetting.keySet()) {
+            if (request.covers(entity, state)) {
+                delete(entity);
+                return null;
+            }
+        }
+        return state;
+    }
+
+    /**
+     * Returns whether the quota allows a new entity. Entities that are forgotten but not yet deleted make room for it.
+     */
+    boolean admits(String owner, boolean isReplayed) {
+        while (!forgetting.isEmpty() && earlyPages < MAX_EARLY_PAGES && !quota.admits(owner, isReplayed)) {
+            earlyPages++;
+            forgetPage(forgetting.keySet().iterator().next());
+        }
+        return quota.admits(owner, isReplayed);
     }
 
     /**
@@ -109,18 +160,68 @@ final class EntityStore implements AutoCloseable {
         }
         store.put(entity, bytes);
         recent.put(entity, new Decoded(state, DECODED_OVERHEAD_BYTES + 2 * bytes.length));
-        count(isNew ? 1 : 0);
+        if (isNew) {
+            count(state.getOwner(), entity, 1);
+        }
         return true;
     }
 
     void delete(String entity) {
         recent.invalidate(entity);
-        count(store.delete(entity) == null ? 0 : -1);
+        byte[] deleted = store.delete(entity);
+        if (deleted != null) {
+            count(ownerOf(deleted), entity, -1);
+        }
+        onDelete.accept(entity);
     }
 
-    private void count(int change) {
-        size += change;
-        quota.add(change);
+    private static String ownerOf(byte[] state) {
+        try {
+            return Framing.decode(state, TrackedEntity.class).getOwner();
+        } catch (UndecodableException e) {
+            return EntityQuota.NO_OWNER;
+        }
+    }
+
+    private void count(String owner, String entity, long change) {
+        entitiesByOwner.merge(owner, change, (before, added) -> before + added == 0 ? null : before + added);
+        quota.add(owner, change, entity);
+    }
+
+    /**
+     * Forgets the entities that a request covers: from now on, no method returns them. The first page of them is
+     * deleted at once, and the others by {@link #continueForgetting}.
+     */
+    void forget(ForgetRequest request) {
+        store.put(request.key(), new byte[1]);
+        forgetting.put(request, request.prefix());
+        forgetPage(request);
+    }
+
+    /**
+     * Deletes forgotten entities until none is left or the deadline has passed.
+     *
+     * @param deadline a value of {@link System#nanoTime}
+     */
+    void continueForgetting(long deadline) {
+        earlyPages = 0;
+        while (!forgetting.isEmpty()) {
+            forgetPage(forgetting.keySet().iterator().next());
+            if (System.nanoTime() - deadline > 0) {
+                return;
+            }
+        }
+    }
+
+    private void forgetPage(ForgetRequest request) {
+        // The scan deletes each forgotten entity that it reads.
+        String next = scan(Objects.requireNonNull(forgetting.get(request)), request.prefix(), (entity, state) -> {});
+        if (next == null) {
+            forgetting.remove(request);
+            store.delete(request.key());
+        } else {
+            forgetting.put(request, next);
+        }
     }
 
     /**
@@ -132,14 +233,22 @@ final class EntityStore implements AutoCloseable {
      */
     @Nullable
     String scan(String from, BiConsumer<String, TrackedEntity> visitor) {
+        return scan(from, "", visitor);
+    }
+
+    private @Nullable String scan(String from, String prefix, BiConsumer<String, TrackedEntity> visitor) {
         // The page is read first, because an open iterator can return outdated values after the store has changed.
         List<KeyValue<String, byte[]>> page = new ArrayList<>();
-        String next;
-        try (KeyValueIterator<String, byte[]> rest = store.range(from, null)) {
-            while (rest.hasNext() && page.size() < PAGE_ENTITIES) {
-                page.add(rest.next());
+        String next = null;
+        try (KeyValueIterator<String, byte[]> rest =
+                store.range(from.compareTo(FIRST_ID) < 0 ? FIRST_ID : from, null)) {
+            while (next == null && rest.hasNext() && rest.peekNextKey().startsWith(prefix)) {
+                if (page.size() < PAGE_ENTITIES) {
+                    page.add(rest.next());
+                } else {
+                    next = rest.peekNextKey();
+                }
             }
-            next = rest.hasNext() ? rest.next().key : null;
         }
         for (KeyValue<String, byte[]> entry : page) {
             TrackedEntity state = decode(entry.key, entry.value);
@@ -152,6 +261,7 @@ final class EntityStore implements AutoCloseable {
 
     @Override
     public void close() {
-        quota.taskClosed(size);
+        entitiesByOwner.forEach((owner, entities) -> quota.add(owner, -entities, ""));
+        quota.addTasks(-1);
     }
 }

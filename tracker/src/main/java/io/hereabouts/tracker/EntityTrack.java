@@ -252,6 +252,11 @@ final class EntityTrack {
         return outcome;
     }
 
+    /** Sets whose share of the {@link EntityQuota} a new entity uses. */
+    void setOwner(String owner) {
+        this.owner = owner;
+    }
+
     boolean hasChanged() {
         return changed;
     }

@@ -8,6 +8,7 @@ import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.runtime.kafka.TrackerStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

@@ -3,6 +3,8 @@ package io.hereabouts.tracker;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -76,9 +79,11 @@ public final class StateMigration implements AutoCloseable {
         long[] copied = {0};
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings)) {
             TopicReader.readAll(kafka, changelog(from), record -> {
-                var unused = producer.send(
-                        new ProducerRecord<>(changelog(to), record.key(), record.value()),
-                        (metadata, error) -> failure.compareAndSet(null, error));
+                for (int partition : partitionsOf(record.key(), record.value() == null, to.partitions())) {
+                    var unused = producer.send(
+                            new ProducerRecord<>(changelog(to), partition, record.key(), record.value()),
+                            (metadata, error) -> failure.compareAndSet(null, error));
+                }
                 if (++copied[0] % RECORDS_PER_PROGRESS == 0) {
                     progress.accept(copied[0]);
                 }
@@ -88,6 +93,16 @@ public final class StateMigration implements AutoCloseable {
             throw new KafkaException("Failed to write to Kafka topic " + changelog(to), failure.get());
         }
         progress.accept(copied[0]);
+    }
+
+    /**
+     * Returns the partitions of the new changelog that get a record. A {@link ForgetRequest} applies to all partitions.
+     * Its tombstone is not copied, because other partitions may not have completed the request.
+     */
+    static int[] partitionsOf(byte[] key, boolean isTombstone, int partitions) {
+        return Keys.isEntity(key)
+                ? new int[] {Partitions.partitionOf(key, partitions)}
+                : IntStream.range(0, isTombstone ? 0 : partitions).toArray();
     }
 
     @Override

@@ -55,12 +55,17 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
         this.generations = GenerationsTopic.follow(
                 config.kafka(), "hereabouts-tracker-generations", config.topics(), READ_TIMEOUT, change -> {});
         this.groups = new TrackerGroups(config.kafka());
-        metrics.gauge("entities", () -> running().map(TrackerStreams::entities).orElse(0L));
+        metrics.gauge("entities", () -> quota().map(EntityQuota::entities).orElse(0L));
         metrics.gauge("lag", () -> running().map(TrackerStreams::lag).orElse(Double.NaN));
     }
 
     private Optional<TrackerStreams> running() {
         return Optional.ofNullable(running);
+    }
+
+    /** Returns the quota of the running tasks; empty while no task is running. */
+    Optional<EntityQuota> quota() {
+        return running().map(TrackerStreams::quota).filter(quota -> quota.tasks() > 0);
     }
 
     /**

@@ -6,7 +6,9 @@ import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.tracker.TrackerMetrics.Outcome;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.ContextualProcessor;
@@ -45,7 +48,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     /**
      * The time that all tasks together may spend on firing timers in each punctuation. They may spend the same time
-     * again on scanning their state stores.
+     * again on scanning their state stores, and on forgetting entities.
      */
     private static final long PUNCTUATION_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -112,7 +115,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     public void init(ProcessorContext<byte[], byte[]> context) {
         super.init(context);
         commits = commitsOfThread.get();
-        store = new EntityStore(context.getStateStore(TrackerTopology.STORE), quota, CACHE_BYTES / partitions);
+        store = new EntityStore(
+                context.getStateStore(TrackerTopology.STORE), quota, CACHE_BYTES / partitions, this::onDelete);
         timers = new TimerQueue();
         unwritten = new HashMap<>();
         sweepPosition = null;
@@ -132,6 +136,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         if (record.key() == null || record.value() == null) {
             return deadLetter(record, DeadLetters.UNDECODABLE, "the record has no key or no value");
         }
+        if (Keys.isForgetPrefix(record.key())) {
+            return forgetPrefix(record);
+        }
         if (!Keys.isEntity(record.key())) {
             return Outcome.NO_ENTITY;
         }
@@ -149,10 +156,19 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             return deadLetter(record, DeadLetters.UNDECODABLE, e.getMessage());
         }
         if (report.isForgetRequest()) {
-            delete(report.entity());
+            store.delete(report.entity());
             return Outcome.FORGOTTEN;
         }
         return report.changesState() ? update(record, report) : Outcome.SKIPPED;
+    }
+
+    private Outcome forgetPrefix(Record<byte[], byte[]> record) {
+        try {
+            store.forget(ForgetRequest.decode(record.value(), record.timestamp()));
+            return Outcome.FORGOTTEN;
+        } catch (UndecodableException e) {
+            return deadLetter(record, DeadLetters.UNDECODABLE, e.getMessage());
+        }
     }
 
     private Outcome update(Record<byte[], byte[]> record, Report report) {
@@ -162,12 +178,17 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
                     ? Outcome.SKIPPED
                     : apply(report, stored, EntityTrack::applyWill).orElse(Outcome.SKIPPED);
         }
-        if (stored == null && !quota.admits(report.entity())) {
+        String owner = stored == null ? EntityQuota.ownerOf(report.publication(), record.headers()) : stored.getOwner();
+        if (stored == null && !store.admits(owner, ReplayedProperty.isIn(report.publication(), config.names()))) {
             return Outcome.OVER_LIMIT;
         }
+        BiConsumer<EntityTrack, Report> change = (track, applied) -> {
+            track.setOwner(owner);
+            track.apply(applied);
+        };
         String problem = "the entity would be in too many geofences at once";
         try {
-            Optional<Outcome> outcome = apply(report, stored, EntityTrack::apply);
+            Optional<Outcome> outcome = apply(report, stored, change);
             if (outcome.isPresent()) {
                 return outcome.get();
             }
@@ -176,7 +197,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         }
         // The publication is applied without its location, because the entity did publish, and must not be reported
         // with the event "silent".
-        var unused = apply(report.withoutFix(), stored, EntityTrack::apply);
+        var unused = apply(report.withoutFix(), stored, change);
         return deadLetter(record, TOO_COMPLEX, problem);
     }
 
@@ -208,7 +229,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         long now = context().currentSystemTimeMs();
         long writtenAt = stored == null ? 0 : stored.getWrittenAt();
         boolean writes = hasIntervalPassed(writtenAt, now);
-        if (!store.put(entity, track.toRecord(writes ? now : writtenAt, writes), stored == null)) {
+        TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes);
+        if (!store.put(entity, state, stored == null)) {
             return false;
         }
         for (TrackerEvent event : track.events()) {
@@ -216,7 +238,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             metrics.event(event);
         }
         if (writes) {
-            forward(TrackerTopology.STATE, entity, Framing.encode(track.toLatestState()));
+            Headers headers = new RecordHeaders();
+            UserHeader.write(headers, state.getOwner().equals(EntityQuota.NO_OWNER) ? null : state.getOwner());
+            forward(TrackerTopology.STATE, entity, Framing.encode(track.toLatestState()), headers);
             unwritten.remove(entity);
         } else {
             unwritten.put(entity, now);
@@ -243,8 +267,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
                 + HexFormat.of().toHexDigits(random.getLeastSignificantBits());
     }
 
-    private void delete(String entity) {
-        store.delete(entity);
+    private void onDelete(String entity) {
         timers.remove(entity);
         unwritten.remove(entity);
         forward(TrackerTopology.STATE, entity, null);
@@ -253,6 +276,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private void punctuate(long now) {
         Uptime processed = clock.processedBy(context().taskId().partition());
         long nanos = PUNCTUATION_NANOS / quota.tasks();
+        store.continueForgetting(System.nanoTime() + nanos);
         sweep(processed, System.nanoTime() + nanos);
         fireTimers(processed, System.nanoTime() + nanos);
         List<String> due = unwritten.entrySet().stream()
@@ -280,7 +304,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         while (sweepPosition != null) {
             sweepPosition = store.scan(sweepPosition, (entity, stored) -> {
                 if (processed.until() - stored.getLastHeard() >= retentionMillis) {
-                    delete(entity);
+                    store.delete(entity);
                 } else {
                     refresh(entity, stored, processed);
                 }
@@ -308,9 +332,13 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     }
 
     private void forward(String sink, String entity, byte @Nullable [] value) {
+        forward(sink, entity, value, new RecordHeaders());
+    }
+
+    private void forward(String sink, String entity, byte @Nullable [] value, Headers headers) {
         commits.schedule(context());
         byte[] key = entity.getBytes(StandardCharsets.UTF_8);
-        context().forward(new Record<>(key, value, context().currentSystemTimeMs()), sink);
+        context().forward(new Record<>(key, value, context().currentSystemTimeMs(), headers), sink);
     }
 
     private Outcome deadLetter(Record<byte[], byte[]> record, String reason, @Nullable String detail) {

@@ -3,6 +3,7 @@ package io.hereabouts.tracker;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
@@ -43,6 +44,9 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     private final TopicFollower forwarder;
     private volatile @Nullable String death;
 
+    /** The last result of {@link EntityQuota#refusal}. */
+    private volatile Optional<String> full = Optional.empty();
+
     private Tracker(TrackerConfig config, WorldModel world, MeterRegistry registry)
             throws WorldUnavailableException, InterruptedException, TimeoutException {
         this.metrics = new TrackerMetrics(registry);
@@ -53,6 +57,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             updateCollections();
             this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
             this.streams = started.add(new StreamsSupervisor(config, collections::rules, metrics));
+            metrics.gauge("full", () -> full.isPresent() ? 1 : 0);
             streams.reconcile();
         } catch (WorldUnavailableException | InterruptedException | TimeoutException | RuntimeException e) {
             started.close();
@@ -62,6 +67,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         repeat("hereabouts-tracker-supervisor", () -> {
             TimeUnit.MILLISECONDS.sleep(INTERVAL.toMillis());
             streams.reconcile();
+            streams.quota().ifPresent(this::review);
         });
     }
 
@@ -85,11 +91,21 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         metrics.collections(collections::rules, collections::isStale);
     }
 
+    /** Logs when the tracker begins to ignore new entities, and when it accepts them again. */
+    private void review(EntityQuota quota) {
+        Optional<String> refusal = quota.refusal();
+        if (refusal.isPresent() != full.isPresent()) {
+            LOG.warn(refusal.orElse("The tracker accepts new entities again"));
+        }
+        full = refusal;
+    }
+
     private TrackerStatus status() {
         Stream<String> refusal =
                 file.flatMap(WatchedFile::refusal).stream().map(why -> "tracker.file is refused: " + why);
         return new TrackerStatus(
                 collections.rules().file().digest(),
+                full,
                 Stream.concat(refusal, collections.problems().stream()).toList());
     }
 

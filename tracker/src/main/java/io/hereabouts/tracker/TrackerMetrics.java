@@ -35,9 +35,7 @@ final class TrackerMetrics {
          */
         SKIPPED,
         FORGOTTEN,
-        /**
-         * The publication was ignored, because it is about a new entity and {@code tracker.max-entities} is reached.
-         */
+        /** The publication was ignored, because it is about a new entity that the {@link EntityQuota} refuses. */
         OVER_LIMIT,
         DEAD_LETTER
     }

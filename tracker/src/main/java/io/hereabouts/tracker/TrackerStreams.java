@@ -77,8 +77,8 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
         return Optional.ofNullable(failure);
     }
 
-    long entities() {
-        return quota.entities();
+    EntityQuota quota() {
+        return quota;
     }
 
     /** Returns the number of publications that this process has not read yet, or NaN before its first fetch. */

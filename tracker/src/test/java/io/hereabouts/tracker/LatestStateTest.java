@@ -2,12 +2,15 @@ package io.hereabouts.tracker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
@@ -15,6 +18,8 @@ import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -173,6 +178,25 @@ class LatestStateTest {
         tracker.publish("van/7", tracker.message(TrackerTopics.FORGET, ""));
         tracker.publish("van/new", tracker.fix(1, 1));
         assertThat(tracker.states()).containsKey("van/new");
+    }
+
+    @Test
+    void shouldLeaveRoomForOthersAfterOneUserOrOneReplayEvenThroughAFailover() throws Exception {
+        Header gw = new RecordHeader("user", "gw".getBytes(UTF_8));
+        List<UserProperty> replayed = List.of(new UserProperty("replayed", "true"));
+        for (int i = 0; i < TrackerDriver.MAX_ENTITIES; i++) {
+            tracker.publish("gw/" + i, tracker.fix(1, 1), gw);
+        }
+        tracker.readStateRecords();
+        tracker.failOver();
+        tracker.publish("gw/new", tracker.fix(1, 1), gw);
+        for (int i = 0; i < 200; i++) {
+            tracker.publish("bus/" + i, tracker.fix(1, 1).setEdge("").setUserProperties(replayed));
+        }
+        tracker.publish("van/7", tracker.fix(1, 1), new RecordHeader("user", "fleet".getBytes(UTF_8)));
+
+        assertThat(tracker.states().keySet().stream().collect(groupingBy(id -> id.split("/", -1)[0], counting())))
+                .isEqualTo(Map.of("gw", 1_800L, "bus", 160L, "van", 1L));
     }
 
     @Test

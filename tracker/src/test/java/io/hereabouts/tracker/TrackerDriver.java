@@ -40,6 +40,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.TopologyTestDriver;
+import org.apache.kafka.streams.processor.api.Processor;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
+import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.test.TestRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -67,10 +71,10 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     TrackerDriver(Path directory) throws Exception {
         this.directory = directory;
         collections.update(file, Duration.ZERO);
-        this.driver = open();
+        this.driver = open(Map.of());
     }
 
-    private TopologyTestDriver open() throws Exception {
+    private TopologyTestDriver open(Map<String, byte[]> stored) throws Exception {
         TrackerConfig config =
                 TrackerConfig.of(Settings.load(Optional.empty(), Map.of(), Map.of()), KafkaConnection.to("unused:1"));
         Properties settings = new Properties();
@@ -81,16 +85,40 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
         return new TopologyTestDriver(
                 TrackerTopology.build(
                         TOPICS,
-                        () -> new TrackProcessor(
-                                config,
-                                1,
-                                collections::rules,
-                                this,
-                                quota,
-                                counters,
-                                ThreadLocal.withInitial(EarlyCommits::new))),
+                        () -> restoring(
+                                stored,
+                                new TrackProcessor(
+                                        config,
+                                        1,
+                                        collections::rules,
+                                        this,
+                                        quota,
+                                        counters,
+                                        ThreadLocal.withInitial(EarlyCommits::new)))),
                 settings,
                 Instant.ofEpochMilli(now));
+    }
+
+    /** Wraps a processor, so that it finds these records in its state store when it starts. */
+    private static Processor<byte[], byte[], byte[], byte[]> restoring(
+            Map<String, byte[]> stored, TrackProcessor processor) {
+        return new Processor<>() {
+            @Override
+            public void init(ProcessorContext<byte[], byte[]> context) {
+                stored.forEach(context.<KeyValueStore<String, byte[]>>getStateStore(TrackerTopology.STORE)::put);
+                processor.init(context);
+            }
+
+            @Override
+            public void process(Record<byte[], byte[]> record) {
+                processor.process(record);
+            }
+
+            @Override
+            public void close() {
+                processor.close();
+            }
+        };
     }
 
     /** Starts a new task on a copy of the state store, as another tracker does after a failover. */
@@ -101,8 +129,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
             all.forEachRemaining(entry -> stored.put(entry.key, entry.value));
         }
         driver.close();
-        driver = open();
-        stored.forEach(driver.<String, byte[]>getKeyValueStore(TrackerTopology.STORE)::put);
+        driver = open(stored);
     }
 
     void useFile(String yaml) throws Exception {

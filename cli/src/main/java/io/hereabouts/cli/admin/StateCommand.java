@@ -156,6 +156,12 @@ public final class StateCommand implements Callable<Integer> {
                     ? reportForgotten(forget(List.of(feature)))
                     : findings.report(feature, details(feature), true);
         }
+        if (forget && neighborhood == null && limit == null && Set.of("prefix").containsAll(selection.keySet())) {
+            String body = Json.of(Map.of("prefix", selection.getOrDefault("prefix", "")));
+            return reportForgotten(warn(console.send("POST", "/api/state/forget", body))
+                    .path("forgotten")
+                    .asInt());
+        }
         return search(selection);
     }
 

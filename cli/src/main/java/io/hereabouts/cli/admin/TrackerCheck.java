@@ -5,9 +5,10 @@ import io.hereabouts.cli.common.Plural;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.tracker.TrackerStatus;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
@@ -58,12 +59,13 @@ final class TrackerCheck {
                                 + " consumer group " + trackers.group() + " if you no longer use the tracker");
             }
             String summary = Plural.of(threads, "stream thread", "stream threads") + ", " + lag;
-            List<TrackerStatus> statuses = TrackerStatus.of(admin.listConsumerGroupOffsets(topics.eventForwarderGroup())
-                    .partitionsToOffsetAndMetadata()
-                    .get()
-                    .values());
+            List<TrackerStatus> statuses = trackers.statuses();
             if (TrackerStatus.differ(statuses)) {
                 throw new FailedException(TrackerStatus.DIFFERENT_FILES);
+            }
+            Optional<String> full = TrackerStatus.anyFull(statuses);
+            if (full.isPresent()) {
+                throw new FailedException(full.get());
             }
             List<String> problems = statuses.stream()
                     .flatMap(status -> status.problems().stream())

@@ -15,14 +15,17 @@ import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -202,6 +205,8 @@ public final class LatestState implements AutoCloseable {
         }
         if (!status.get().areRunning()) {
             warnings.add(NO_TRACKER);
+        } else {
+            TrackerStatus.anyFull(status.get().statuses()).ifPresent(warnings::add);
         }
         return behind.put("tracker", status.get().areRunning() ? "running" : "stopped")
                 .put("records", status.get().lag() + follower.lag());
@@ -249,11 +254,9 @@ public final class LatestState implements AutoCloseable {
      * @throws HttpStatusException 503 if Kafka does not acknowledge all requests; some may have been written
      */
     public void forget(Collection<EntityId> ids) throws InterruptedException {
-        // Each call opens its own sink, because such calls are rare, and a sink cannot be used again after a failure.
-        try (PublicationSink sink =
-                KafkaPublicationSink.open(kafka, topics, KafkaPublicationSink.DEFAULT_IN_FLIGHT, FORGET_TIMEOUT)) {
+        try (PublicationSink sink = openSink()) {
             for (EntityId id : ids) {
-                sink.send(id, forgetRequest());
+                sink.send(id, forgetRequest(""));
             }
             sink.flush();
         } catch (SinkFailedException e) {
@@ -261,7 +264,44 @@ public final class LatestState implements AutoCloseable {
         }
     }
 
-    private static Publication forgetRequest() {
+    /**
+     * Asks the trackers to delete the state of all entities whose id begins with a prefix, like {@link #forget}. The
+     * trackers select the entities, so this also works while the console's copy of the state lags or is not loaded.
+     *
+     * @return the number of these entities that the console has listed, as {@code forgotten}, and {@code warnings}
+     */
+    public ObjectNode forgetPrefix(String prefix) throws InterruptedException {
+        List<String> warnings = new ArrayList<>();
+        if (!follower.isLoaded()) {
+            warnings.add("the console is still loading the state, so it has not counted all forgotten entities");
+        }
+        long listed = 0;
+        for (String id : table.byId().tailMap(prefix, true).keySet()) {
+            if (!id.startsWith(prefix)) {
+                break;
+            }
+            listed++;
+        }
+        try (KafkaPublicationSink sink = openSink()) {
+            sink.sendToAllPartitions(Keys.forgetPrefix(), forgetRequest(prefix));
+            sink.flush();
+        } catch (SinkFailedException e) {
+            throw new HttpStatusException(503, String.valueOf(e.getMessage()));
+        }
+        if (trackers.status().filter(status -> !status.areRunning()).isPresent()) {
+            warnings.add(NO_TRACKER);
+        }
+        ObjectNode answer = JsonNodeFactory.instance.objectNode().put("forgotten", listed);
+        warnings.forEach(answer.putArray("warnings")::add);
+        return answer;
+    }
+
+    /** Opens a sink for one request. Such requests are rare, and a sink cannot be used again after a failure. */
+    private KafkaPublicationSink openSink() throws SinkFailedException, InterruptedException {
+        return KafkaPublicationSink.open(kafka, topics, KafkaPublicationSink.DEFAULT_IN_FLIGHT, FORGET_TIMEOUT);
+    }
+
+    private static Publication forgetRequest(String prefix) {
         return Publication.newBuilder()
                 .setTopic(TrackerTopics.FORGET)
                 .setPublicationId(UUID.randomUUID().toString().replace("-", ""))
@@ -271,7 +311,7 @@ public final class LatestState implements AutoCloseable {
                 .setRetain(false)
                 .setEventTime(System.currentTimeMillis())
                 .setUserProperties(List.of())
-                .setPayload(ByteBuffer.allocate(0))
+                .setPayload(ByteBuffer.wrap(prefix.getBytes(StandardCharsets.UTF_8)))
                 .build();
     }
 

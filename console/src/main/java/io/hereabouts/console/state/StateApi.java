@@ -23,7 +23,7 @@ public final class StateApi {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private record Forget(@Nullable List<@Nullable String> entities) {}
+    private record Forget(@Nullable List<@Nullable String> entities, @Nullable String prefix) {}
 
     private final LatestState state;
     private final WorldModel world;
@@ -56,8 +56,7 @@ public final class StateApi {
                 "/api/state/<id>",
                 Permission.ADMINISTER,
                 request -> forget(request, List.of(id(request))));
-        routes.add(
-                HandlerType.POST, "/api/state/forget", Permission.ADMINISTER, request -> forget(request, ids(request)));
+        routes.add(HandlerType.POST, "/api/state/forget", Permission.ADMINISTER, this::forget);
     }
 
     private Object search(Request request, boolean hasDescriptor) throws Exception {
@@ -72,6 +71,24 @@ public final class StateApi {
                                 : null));
     }
 
+    private @Nullable Object forget(Request request) throws InterruptedException {
+        Forget body = request.body(Forget.class);
+        String prefix = body.prefix();
+        if (prefix == null) {
+            return forget(request, ids(Request.required("entities or prefix", body.entities())));
+        }
+        if (body.entities() != null) {
+            throw new HttpStatusException(400, "give either entities or prefix");
+        }
+        if (!prefix.isEmpty()) {
+            var unused = Request.parsed("prefix", () -> EntityId.of(prefix));
+        }
+        Shares.Permit permit = forgetting.acquire(request.caller().owner());
+        try (permit) {
+            return state.forgetPrefix(prefix);
+        }
+    }
+
     private @Nullable Object forget(Request request, List<EntityId> ids) throws InterruptedException {
         Shares.Permit permit = forgetting.acquire(request.caller().owner());
         try (permit) {
@@ -84,9 +101,7 @@ public final class StateApi {
         return Request.parsed("id", () -> EntityId.of(request.http().pathParam("id")));
     }
 
-    private static List<EntityId> ids(Request request) {
-        List<@Nullable String> given =
-                Request.required("entities", request.body(Forget.class).entities());
+    private static List<EntityId> ids(List<@Nullable String> given) {
         if (given.size() > QueryParser.MAX_LIMIT) {
             throw new HttpStatusException(
                     400, "entities: has " + given.size() + " ids, the limit is " + QueryParser.MAX_LIMIT);

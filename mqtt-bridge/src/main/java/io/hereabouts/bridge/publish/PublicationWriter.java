@@ -4,10 +4,12 @@ import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Generation;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes publications to the current generation of the Kafka topic {@code publications}. Publications with the same key
@@ -129,8 +134,9 @@ public final class PublicationWriter implements Publishing.Sink {
     }
 
     @Override
-    public CompletableFuture<Void> write(int qos, String key, Publication publication, boolean isWill) {
-        return write(qos, key, Framing.encode(publication), isWill, NO_CALLBACK);
+    public CompletableFuture<Void> write(
+            @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
+        return write(user, qos, key, Framing.encode(publication), isWill, NO_CALLBACK);
     }
 
     /**
@@ -138,13 +144,20 @@ public final class PublicationWriter implements Publishing.Sink {
      *
      * @return completes when the callback reports success; fails if either record fails
      */
-    public CompletableFuture<Void> write(int qos, String key, byte[] publication, boolean isWill, Callback callback) {
-        List<Header> headers = isWill ? List.of(WillHeader.create()) : List.of();
+    public CompletableFuture<Void> write(
+            @Nullable String user, int qos, String key, byte[] publication, boolean isWill, Callback callback) {
+        Headers headers = new RecordHeaders();
+        if (isWill) {
+            headers.add(WillHeader.create());
+        }
+        if (Keys.isEntity(key)) {
+            UserHeader.write(headers, user);
+        }
         return write(qos == 2 ? qos2Producer : producer, key, publication, headers, callback);
     }
 
     private CompletableFuture<Void> write(
-            EdgeProducer sender, String key, byte[] publication, List<Header> headers, Callback callback) {
+            EdgeProducer sender, String key, byte[] publication, Iterable<Header> headers, Callback callback) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
         Target to = begin();

@@ -27,7 +27,8 @@ public final class Publishing {
     /** Writes publications without RETAIN: to Kafka, or to the journal of a field edge. */
     public interface Sink {
         /** Writes a publication as {@link Publishing#write} describes. The result completes when it is stored. */
-        CompletableFuture<Void> write(int qos, String key, Publication publication, boolean isWill);
+        CompletableFuture<Void> write(
+                @Nullable String user, int qos, String key, Publication publication, boolean isWill);
 
         /** Returns the reason string for clients if the sink is too full for any publication; otherwise empty. */
         default Optional<String> full() {
@@ -197,7 +198,8 @@ public final class Publishing {
     /**
      * Writes a publication. The result completes when Kafka has acknowledged it, and fails if the write has failed.
      *
-     * @param user the user who is charged for retained memory; null without a security file
+     * @param user the user who is charged for retained memory, and for a new entity in the tracker; null without a
+     *     security file
      * @param qos selects how the write is retried, and may differ from the publication's own QoS. With 0 and 1 the
      *     write fails after {@code edge.publish-timeout}. With 2 it is retried until Kafka acknowledges it.
      * @param key the result of {@link PublishRules#keyOf}
@@ -215,7 +217,7 @@ public final class Publishing {
             @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
         return publication.getRetain()
                 ? retained.write(user, qos, key, publication, isWill)
-                : writer.write(qos, key, publication, isWill);
+                : writer.write(user, qos, key, publication, isWill);
     }
 
     /**

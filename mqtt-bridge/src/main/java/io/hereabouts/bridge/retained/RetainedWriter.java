@@ -64,7 +64,7 @@ final class RetainedWriter implements Publishing.RetainedSink {
         // The record's timestamp is limited to the present, because Kafka refuses a timestamp from the future, and the
         // message may come from a field edge with a wrong clock.
         long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
-        return publications.write(qos, entity, publication, isWill, (sender, at, done) -> {
+        return publications.write(user, qos, entity, publication, isWill, (sender, at, done) -> {
             if (at.offset() < 0) {
                 done.completeExceptionally(new InvalidOffsetException("Kafka returned no offset for the publication"));
                 return;

@@ -164,20 +164,29 @@ public final class KafkaPublicationSink implements PublicationSink {
         write(entity, publication);
     }
 
+    /** Writes a command for the consumers of {@code publications} to every partition, under the given key. */
+    public void sendToAllPartitions(byte[] key, Publication command) throws SinkFailedException, InterruptedException {
+        followGeneration();
+        for (int partition = 0; partition < topics.partitions(); partition++) {
+            write(partition, key, command);
+        }
+    }
+
     private void write(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
         followGeneration();
+        byte[] key = entity.bytes();
+        write(Partitions.partitionOf(key, topics.partitions()), key, publication);
+    }
+
+    private void write(int partition, byte[] key, Publication publication)
+            throws SinkFailedException, InterruptedException {
         permits.acquire();
         boolean sent = false;
         try {
             throwIfFailed();
-            byte[] key = entity.bytes();
             // The callback records a failure, and the next call of send or flush throws it.
             var unused = producer.send(
-                    new ProducerRecord<>(
-                            topics.publications(),
-                            Partitions.partitionOf(key, topics.partitions()),
-                            key,
-                            Framing.encode(publication)),
+                    new ProducerRecord<>(topics.publications(), partition, key, Framing.encode(publication)),
                     (metadata, e) -> completed(e));
             sent = true;
         } catch (InterruptException e) {

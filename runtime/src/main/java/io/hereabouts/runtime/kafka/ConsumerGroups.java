@@ -57,8 +57,9 @@ public final class ConsumerGroups {
      * @param group the consumer group that the trackers must currently use
      * @param members the number of stream threads in that group; empty if the group does not exist
      * @param lag the number of publications that the trackers have not committed
+     * @param statuses the distinct statuses that the trackers have last reported
      */
-    public record Trackers(String group, OptionalInt members, long lag) {
+    public record Trackers(String group, OptionalInt members, long lag, List<TrackerStatus> statuses) {
 
         public boolean areRunning() {
             return members.orElse(0) > 0;
@@ -149,6 +150,10 @@ public final class ConsumerGroups {
         if (!oldest.equals(current)) {
             lag += lag(current.trackerGroup(), current.publications());
         }
-        return new Trackers(oldest.trackerGroup(), members(oldest.trackerGroup()), lag);
+        List<TrackerStatus> statuses = TrackerStatus.of(admin.listConsumerGroupOffsets(current.eventForwarderGroup())
+                .partitionsToOffsetAndMetadata()
+                .get()
+                .values());
+        return new Trackers(oldest.trackerGroup(), members(oldest.trackerGroup()), lag, statuses);
     }
 }

@@ -476,8 +476,8 @@ public interface StackSettings {
         Duration retention();
 
         /**
-         * The maximum number of entities that all trackers together keep. The trackers ignore publications about
-         * further entities.
+         * The maximum number of entities that all trackers together keep. One user may have nine tenths of them. The
+         * trackers ignore publications about further entities.
          */
         @WithDefault("1000000")
         int maxEntities();

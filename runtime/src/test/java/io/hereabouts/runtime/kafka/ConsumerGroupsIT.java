@@ -36,16 +36,17 @@ class ConsumerGroupsIT {
                     KafkaConsumer<byte[], byte[]> tracker = new KafkaConsumer<>(settings)) {
                 ConsumerGroups groups = new ConsumerGroups(admin);
                 assertThat(groups.trackers(current))
-                        .isEqualTo(new Trackers(old.trackerGroup(), OptionalInt.empty(), 3));
+                        .isEqualTo(new Trackers(old.trackerGroup(), OptionalInt.empty(), 3, List.of()));
 
                 tracker.subscribe(List.of(old.publications()));
                 await().until(() -> !tracker.poll(Duration.ofMillis(100)).isEmpty());
                 tracker.commitSync();
-                assertThat(groups.trackers(current)).isEqualTo(new Trackers(old.trackerGroup(), OptionalInt.of(1), 2));
+                assertThat(groups.trackers(current))
+                        .isEqualTo(new Trackers(old.trackerGroup(), OptionalInt.of(1), 2, List.of()));
 
                 admin.deleteTopics(List.of(old.publications())).all().get();
                 await().ignoreExceptions().untilAsserted(() -> assertThat(groups.trackers(current))
-                        .isEqualTo(new Trackers(current.trackerGroup(), OptionalInt.empty(), 2)));
+                        .isEqualTo(new Trackers(current.trackerGroup(), OptionalInt.empty(), 2, List.of())));
             }
         }
     }

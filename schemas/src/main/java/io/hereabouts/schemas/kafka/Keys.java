@@ -27,6 +27,7 @@ public final class Keys {
     private static final byte[] OWNER = utf8("O");
     private static final byte[] BARRIER = utf8("B");
     private static final char NO_ENTITY = 1;
+    private static final byte[] FORGET_PREFIX = utf8(NO_ENTITY + "forget");
     private static final char REPLACEMENT = '\uFFFD';
 
     private Keys() {}
@@ -137,6 +138,19 @@ public final class Keys {
     /** Returns whether a non-empty key in {@code publications}, in UTF-8, is an entity id and not a substitute key. */
     public static boolean isEntity(byte[] key) {
         return key[0] != NO_ENTITY;
+    }
+
+    /**
+     * Returns the key in {@code publications} of a request to forget all entities whose id begins with a prefix. It is
+     * neither an entity id nor the key of any client's messages.
+     */
+    public static byte[] forgetPrefix() {
+        return FORGET_PREFIX.clone();
+    }
+
+    /** Returns whether this is the key of a {@linkplain #forgetPrefix() request to forget entities by prefix}. */
+    public static boolean isForgetPrefix(byte[] key) {
+        return Arrays.equals(key, FORGET_PREFIX);
     }
 
     /** Returns the key of an edge's lease in the Kafka topic {@code edges}. */

@@ -9,7 +9,10 @@ public final class TrackerTopics {
     /** The prefix of the topic name of every event, as in {@code $hereabouts/events/customers/enter/site/12}. */
     public static final String EVENTS = "$hereabouts/events/";
 
-    /** The topic name of a publication that makes the tracker delete the state of the entity in the Kafka key. */
+    /**
+     * The topic name of a publication that makes the tracker delete the state of the entity in the Kafka key. With the
+     * key {@code Keys.forgetPrefix()}, the publication applies to all entities whose id begins with its payload.
+     */
     public static final String FORGET = "$hereabouts/forget";
 
     /**
