@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class Payloads {
 
     /** The instance that all entities without payloads share. */
-    static final Payloads NONE = new Payloads(new byte[0]);
+    static final Payloads NONE = new Payloads(new byte[0], 0);
 
     /**
      * The estimated heap size of this object, the array's header, and the entry in {@link StateTable}'s eviction order.
      */
-    private static final int OVERHEAD_BYTES = 80;
+    private static final int OVERHEAD_BYTES = 88;
 
+    private final int group;
     private volatile byte @Nullable [] record;
 
     /**
@@ -29,9 +30,15 @@ final class Payloads {
      *
      * @param record a framed {@link EntityState} that has already been decoded successfully; must not be modified
      *     afterward
+     * @param group the group of owners that is charged for the memory; see {@link StateTable}
      */
-    Payloads(byte[] record) {
+    Payloads(byte[] record, int group) {
         this.record = record;
+        this.group = group;
+    }
+
+    int group() {
+        return group;
     }
 
     /**

@@ -5,6 +5,7 @@ import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -84,7 +85,8 @@ final class StateFollower implements AutoCloseable {
 
     private void apply(ConsumerRecord<byte[], byte[]> record) {
         try {
-            table.apply(EntityId.of(new String(record.key(), StandardCharsets.UTF_8)), record.value());
+            EntityId id = EntityId.of(new String(record.key(), StandardCharsets.UTF_8));
+            table.apply(id, record.value(), UserHeader.read(record.headers()));
         } catch (UndecodableException | IllegalArgumentException e) {
             LOG.atLevel(badRecords.count() == 0 ? Level.WARN : Level.DEBUG)
                     .log(

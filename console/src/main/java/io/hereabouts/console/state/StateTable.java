@@ -8,6 +8,7 @@ import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateTable {
 
+    /**
+     * The number of groups into which the owners of entities are hashed. Payloads are evicted from the group that uses
+     * the most memory, so that one user cannot displace the payloads of all others. A group for each owner would need
+     * too much memory where each device is a user.
+     */
+    private static final int GROUPS = 64;
+
     private final ConcurrentNavigableMap<String, StateRow> byId = new ConcurrentSkipListMap<>();
     private volatile PlaceIndex byPlace = PlaceIndex.EMPTY;
 
@@ -32,9 +41,11 @@ public final class StateTable {
 
     // The remaining fields are guarded by this object's monitor.
 
-    /** The payloads that are in memory, the least recently written first. */
-    private final Set<Payloads> payloads = new LinkedHashSet<>();
+    /** The payloads of each group that are in memory, the least recently written first. */
+    private final List<Set<Payloads>> payloads =
+            Stream.<Set<Payloads>>generate(LinkedHashSet::new).limit(GROUPS).toList();
 
+    private final long[] groupBytes = new long[GROUPS];
     private long payloadBytes;
     private int evicted;
     private short serial;
@@ -53,21 +64,29 @@ public final class StateTable {
     /**
      * Creates an empty table.
      *
-     * @param maxPayloadBytes the maximum heap for payloads; beyond it, the least recently written payloads are evicted
+     * @param maxPayloadBytes the maximum heap for payloads; beyond it, payloads are evicted
      */
     public StateTable(long maxPayloadBytes) {
         this.maxPayloadBytes = maxPayloadBytes;
+    }
+
+    /** Applies a record of the Kafka topic {@code state} about an entity that has no owner. */
+    public void apply(EntityId id, byte @Nullable [] value) throws UndecodableException {
+        apply(id, value, null);
     }
 
     /**
      * Applies a record of the Kafka topic {@code state}.
      *
      * @param value a framed {@link EntityState}, which must not be modified afterward; null for a tombstone
+     * @param owner the owner of the entity; null if it has none
      * @throws UndecodableException if the value is not a valid state; the table is then unchanged
      */
-    public synchronized void apply(EntityId id, byte @Nullable [] value) throws UndecodableException {
+    public synchronized void apply(EntityId id, byte @Nullable [] value, @Nullable String owner)
+            throws UndecodableException {
         StateRow before = byId.get(id.value());
-        StateRow after = value == null ? null : decode(id.value(), value, before);
+        int group = Math.floorMod(Objects.hashCode(owner), GROUPS);
+        StateRow after = value == null ? null : decode(id.value(), value, group, before);
         replace(before, after);
         if (before != null) {
             release(before.payloads());
@@ -79,13 +98,13 @@ public final class StateTable {
         }
     }
 
-    private StateRow decode(String id, byte[] value, @Nullable StateRow before) throws UndecodableException {
+    private StateRow decode(String id, byte[] value, int group, @Nullable StateRow before) throws UndecodableException {
         EntityState state = Framing.decode(value, EntityState.class);
         StateFix fix = state.getFix();
         if (fix != null && !Location.isValid(fix.getLon(), fix.getLat())) {
             throw new UndecodableException("the fix is outside lon -180..180, lat -90..90");
         }
-        Payloads kept = state.getPayloads().isEmpty() ? Payloads.NONE : new Payloads(value);
+        Payloads kept = state.getPayloads().isEmpty() ? Payloads.NONE : new Payloads(value, group);
         // The map keeps the original key object, so the new row reuses that string to save memory.
         return before == null
                 ? new StateRow(id, state, kept, null, serial++)
@@ -104,10 +123,15 @@ public final class StateTable {
     }
 
     private void retain(Payloads added) {
-        payloads.add(added);
+        payloads.get(added.group()).add(added);
+        groupBytes[added.group()] += added.bytes();
         payloadBytes += added.bytes();
         while (payloadBytes > maxPayloadBytes) {
-            Payloads oldest = payloads.iterator().next();
+            int largest = 0;
+            for (int group = 1; group < GROUPS; group++) {
+                largest = groupBytes[group] > groupBytes[largest] ? group : largest;
+            }
+            Payloads oldest = payloads.get(largest).iterator().next();
             release(oldest);
             oldest.evict();
             evicted++;
@@ -115,7 +139,8 @@ public final class StateTable {
     }
 
     private void release(Payloads removed) {
-        if (payloads.remove(removed)) {
+        if (payloads.get(removed.group()).remove(removed)) {
+            groupBytes[removed.group()] -= removed.bytes();
             payloadBytes -= removed.bytes();
         } else if (removed.isEvicted()) {
             evicted--;
@@ -126,7 +151,8 @@ public final class StateTable {
     synchronized void clear() {
         byId.clear();
         byPlace = PlaceIndex.EMPTY;
-        payloads.clear();
+        payloads.forEach(Set::clear);
+        Arrays.fill(groupBytes, 0);
         payloadBytes = 0;
         evicted = 0;
         requestLookupOfAll();

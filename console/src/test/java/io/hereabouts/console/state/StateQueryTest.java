@@ -25,6 +25,7 @@ import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -208,6 +209,18 @@ class StateQueryTest {
         }
         assertThat(table.evicted()).isZero();
         assertThat(table.payloadBytes()).isZero();
+    }
+
+    @Test
+    void shouldEvictThePayloadsOfTheUserWhoHasTheMost() throws Exception {
+        List<StatePayload> payloads = List.of(new StatePayload("t", 1L, ByteBuffer.allocate(1_000)));
+        byte[] state = Framing.encode(new EntityState(1L, null, payloads, List.of(), List.of()));
+        table.apply(EntityId.of("van/7"), state, "user:fleet");
+        for (int i = 0; i < 5; i++) {
+            table.apply(EntityId.of("gw/" + i), state, "user:gw");
+        }
+
+        assertThat(ids("filter=topic == 't'")).containsExactly("gw/4", "van/7");
     }
 
     @Test
