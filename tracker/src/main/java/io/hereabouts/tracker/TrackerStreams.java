@@ -58,6 +58,8 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         });
         try {
+            // KafkaStreams has locked the directory, and opens no store before it is started.
+            DamagedStores.deleteIn(config.stateDirectory().resolve(topics.trackerGroup()));
             streams.start();
         } catch (RuntimeException e) {
             close();
