@@ -13,6 +13,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.ops.Health;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
@@ -203,8 +204,8 @@ class TrackerIT {
     }
 
     /**
-     * Publishes a random walk with old event times, so that no timer starts. Some of its fixes are late, and some are
-     * inaccurate.
+     * Publishes a random walk, in which some fixes are late and some are inaccurate. No dwell timer elapses, because the
+     * event times are multiples of 30 s, and the last fix is far from all geofences.
      */
     private void walk(String walker) {
         List<CompletableFuture<?>> acks = new ArrayList<>();
@@ -215,13 +216,16 @@ class TrackerIT {
             double stride = random.nextInt(4) == 0 ? 0.004 : 0.0004;
             lon += stride * random.nextGaussian() + (13.405 - lon) / 8;
             lat += stride * random.nextGaussian() + (52.505 - lat) / 8;
-            time += 1_000L * (random.nextInt(10) == 0 ? 400 : 1 + random.nextInt(90));
+            time += 30_000L * (random.nextInt(10) == 0 ? 14 : 1 + random.nextInt(3));
             String location = "geo:%.7f,%.7f;u=%d".formatted(lat, lon, random.nextInt(8) == 0 ? 200 : 5);
-            String dated = Timestamps.format(random.nextInt(12) == 0 ? time - 200_000 : time);
+            String dated = Timestamps.format(random.nextInt(12) == 0 ? time - 210_000 : time);
             acks.add(gateway.publishAsync(MqttPackets.message(
                     "walk/gps", AT_LEAST_ONCE, "{}", "entity", walker, "location", location, "event-time", dated)));
         }
         acks.forEach(CompletableFuture::join);
+        String ended = Timestamps.format(time + 600_000);
+        gateway.publish(
+                "walk/gps", AT_LEAST_ONCE, "{}", "entity", walker, "location", "geo:50,10", "event-time", ended);
         gateway.publish("end", AT_LEAST_ONCE, "end", "entity", walker);
     }
 
@@ -253,6 +257,16 @@ class TrackerIT {
 
     @Test
     @Order(4)
+    void shouldStoreACheckpointOfTheUptimeForTheNextTracker() {
+        try (EdgesLog edges =
+                new EdgesLog(stack.wiring().kafka(), "test", stack.wiring().topics())) {
+            assertThat(edges.await(() -> !edges.registry().uptime().isEmpty(), Duration.ofSeconds(30)))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    @Order(5)
     void shouldForgetAnEntity() throws Exception {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 200);

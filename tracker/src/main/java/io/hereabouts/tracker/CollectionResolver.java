@@ -103,17 +103,17 @@ final class CollectionResolver {
         List<WorldChange> changes = world.awaitChanges(worldVersion, isNewFile ? Duration.ZERO : wait);
         Map<String, GeofenceCollection> collections = new HashMap<>();
         Map<String, Attempt> attempted = new HashMap<>();
-        boolean removesGeofences = false;
+        boolean hasChanged = isNewFile;
         for (CollectionRule rule : file.collections()) {
             GeofenceCollection last =
                     before == null ? null : before.collections().get(rule.name());
             GeofenceCollection next = isOutdated(rule, changes) ? resolve(rule, last, attempted) : last;
             if (next != null) {
                 collections.put(rule.name(), next);
-                removesGeofences |= last == null || (next != last && !next.containsAll(last));
+                hasChanged |= next != last;
             }
         }
-        long epoch = before == null ? 0 : before.epoch() + (isNewFile || removesGeofences ? 1 : 0);
+        long epoch = before == null ? 0 : before.epoch() + (hasChanged ? 1 : 0);
         Rules next = new Rules(file, Map.copyOf(collections), epoch);
         attempts.putAll(attempted);
         List.of(attempts, failures, warnings)

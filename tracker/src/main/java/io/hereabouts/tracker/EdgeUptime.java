@@ -2,12 +2,14 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.EdgeRegistry.Lease;
+import io.hereabouts.schemas.avro.UptimePeriod;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
- * Derives the current {@link Uptime}, the period in which devices could publish, from the heartbeats of all edges. Two
+ * Derives the {@link Uptime}, the periods in which devices could publish, from the heartbeats of all edges. Two
  * consecutive heartbeats of one process prove that its edge was serving between them. Overlapping periods of different
  * edges are merged, so a rolling restart does not count as an outage. Not thread-safe.
  */
@@ -19,17 +21,12 @@ final class EdgeUptime {
      */
     private static final long MAX_HEARTBEAT_GAP = Duration.ofSeconds(15).toMillis();
 
-    /**
-     * One run of an edge process, from its start to its end.
-     *
-     * @param uptime the uninterrupted period that ends with the last heartbeat of the process
-     */
-    private record EdgeRun(String id, Uptime uptime) {}
+    /** The age in milliseconds at which the checkpoint is replaced. Kafka keeps heartbeats for much longer than this. */
+    private static final long CHECKPOINT_INTERVAL = Duration.ofMinutes(1).toMillis();
 
-    private final Map<EdgeId, EdgeRun> runs = new HashMap<>();
+    private final Map<EdgeId, Lease> lastHeartbeats = new HashMap<>();
     private Uptime current = Uptime.NONE;
 
-    /** Returns the latest uninterrupted period in which at least one edge was serving. */
     Uptime current() {
         return current;
     }
@@ -41,14 +38,22 @@ final class EdgeUptime {
             return;
         }
         long now = lease.appendedAt();
-        runs.values().removeIf(run -> now - run.uptime.until() > MAX_HEARTBEAT_GAP);
-        EdgeRun before = runs.get(edge);
-        if (before == null || !before.id.equals(lease.run())) {
-            runs.put(edge, new EdgeRun(lease.run(), new Uptime(now, now)));
-            return;
+        lastHeartbeats.values().removeIf(last -> now - last.appendedAt() > MAX_HEARTBEAT_GAP);
+        Lease before = lastHeartbeats.put(edge, lease);
+        if (before != null && before.run().equals(lease.run())) {
+            current = current.plus(before.appendedAt(), now);
         }
-        boolean overlaps = before.uptime.since() <= current.until();
-        current = new Uptime(overlaps ? Math.min(before.uptime.since(), current.since()) : before.uptime.since(), now);
-        runs.put(edge, new EdgeRun(lease.run(), current));
+    }
+
+    /** Adds the periods of a checkpoint, whose heartbeats may have been deleted by compaction. */
+    void restore(List<UptimePeriod> checkpoint) {
+        checkpoint.forEach(period -> current = current.plus(period.getSince(), period.getUntil()));
+    }
+
+    /** Returns whether the current uptime is at least a minute ahead of the periods of the last checkpoint. */
+    boolean isCheckpointDue(List<UptimePeriod> checkpoint) {
+        long until =
+                checkpoint.isEmpty() ? 0 : checkpoint.get(checkpoint.size() - 1).getUntil();
+        return current.until() - until >= CHECKPOINT_INTERVAL;
     }
 }

@@ -5,20 +5,16 @@ import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.EntityState;
-import io.hereabouts.schemas.avro.SilenceTimer;
-import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
-import io.hereabouts.tracker.TrackerFile.SilenceRule;
 import io.hereabouts.tracker.TrackerMetrics.Outcome;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.ListIterator;
-import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,23 +29,17 @@ final class EntityTrack {
 
     private static final int MAX_PAYLOADS = 8;
     private static final int MAX_PAYLOAD_BYTES = 4_096;
-
-    /**
-     * The maximum age in milliseconds of a live publication when Kafka stores it. An older publication is history, such
-     * as replayed data, and starts no timer.
-     */
-    private static final long MAX_LIVE_AGE = Duration.ofHours(1).toMillis();
+    private static final Comparator<StatePayload> BY_TIME = Comparator.comparingLong(StatePayload::getTime);
 
     private final String entity;
     private final Rules rules;
     private final List<StatePayload> payloads = new ArrayList<>();
-    private final List<CollectionTrack> tracks = new ArrayList<>();
-    private final List<SilenceTimer> silenceTimers = new ArrayList<>();
     private final List<TrackerEvent> events = new ArrayList<>();
-    private final GeofenceVisits visits;
+    private final Trip live;
+    private final ReplayedTrips replayed;
+    private final SilenceTimers silence;
     private String owner = "";
     private long lastHeard;
-    private @Nullable StateFix fix;
     private boolean changed;
     private Outcome outcome = Outcome.APPLIED;
 
@@ -58,75 +48,62 @@ final class EntityTrack {
      * longer define.
      *
      * @param stored the stored state, or null for a new entity
-     * @param now the time to use for the exit events from removed geofences
+     * @param now the time to use for the events that changes of geofences cause
      */
     EntityTrack(String entity, @Nullable TrackedEntity stored, Rules rules, long now) {
         this.entity = entity;
         this.rules = rules;
-        this.visits = new GeofenceVisits(entity, events::add);
+        GeofenceVisits visits = GeofenceVisits.live(entity, now, events);
+        this.live = stored == null
+                ? new Trip(rules, visits, null, null, List.of())
+                : new Trip(rules, visits, stored.getFix(), fixTopicOf(stored), stored.getTracks());
+        this.replayed = new ReplayedTrips(
+                rules, GeofenceVisits.replayed(entity, events), stored == null ? List.of() : stored.getReplayedTrips());
+        this.silence = new SilenceTimers(stored, rules, this::onSilenceEvent);
         if (stored != null) {
             owner = stored.getOwner();
             lastHeard = stored.getLastHeard();
-            fix = stored.getFix();
             payloads.addAll(stored.getPayloads());
-            tracks.addAll(stored.getTracks());
-            silenceTimers.addAll(stored.getSilenceTimers());
-            reconcile(now);
         }
     }
 
-    private void reconcile(long now) {
-        changed |= silenceTimers.removeIf(timer -> {
-            SilenceRule rule = rules.silenceRule(timer.getRule());
-            return rule == null || !rule.topic().matches(timer.getTopic());
-        });
-        for (ListIterator<CollectionTrack> all = tracks.listIterator(); all.hasNext(); ) {
-            CollectionTrack track = all.next();
-            GeofenceCollection collection = rules.collections().get(track.getCollection());
-            if (collection != null && collection.rule().topic().matches(track.getTopic())) {
-                replace(all, track, visits.exitRemoved(track, id -> collection.member(id) == null, now));
-            } else if (collection != null || rules.hasRemoved(track.getCollection())) {
-                var unused = visits.exitRemoved(track, id -> true, now);
-                all.remove();
-                changed = true;
-            }
+    /** Returns the topic name of the last live fix. For a record of version 2.0.0, it is found by the fix's time. */
+    private static @Nullable String fixTopicOf(TrackedEntity stored) {
+        if (stored.getFixTopic() != null || stored.getFix() == null) {
+            return stored.getFixTopic();
         }
+        return stored.getPayloads().stream()
+                .filter(payload -> payload.getTime() == stored.getFix().getTime())
+                .map(StatePayload::getTopic)
+                .findFirst()
+                .orElse(null);
     }
 
     /**
-     * Applies a publication about the entity: stores its payload and location, restarts the silence timers, and detects
-     * geofence events.
+     * Applies a publication about the entity, and detects the geofence events that its location causes. A live
+     * publication is a sign of life, whatever its event time. A replayed publication affects no timer, and replaces no
+     * live data.
      *
      * @throws TooComplexException if testing the location against a geofence collection takes too much work
      */
     void apply(Report report) {
         changed = true;
-        lastHeard = Math.max(lastHeard, report.appendedAt());
-        Fix reported = report.fix();
-        long time = storePayload(report);
-        if (reported != null) {
-            time = Math.max(time, storeFix(reported));
+        if (report.isLive() || !silence.isEntityLive()) {
+            lastHeard = Math.max(lastHeard, report.appendedAt());
+            storePayload(report);
         }
-        boolean isHistory = report.appendedAt() - time > MAX_LIVE_AGE;
-        if (isHistory && outcome != Outcome.LATE) {
-            outcome = Outcome.HISTORY;
-        }
-        for (SilenceRule rule : rules.file().silenceRules()) {
-            if (rule.topic().matches(report.topic())) {
-                restartTimer(rule, report, isHistory);
-            }
-        }
-        if (reported == null) {
-            return;
-        }
-        long timerStart = isHistory ? GeofenceVisits.NO_TIMER : report.appendedAt();
-        for (TrackerFile.CollectionRule rule : rules.file().collections()) {
-            GeofenceCollection collection = rules.collections().get(rule.name());
-            if (collection != null && collection.rule().topic().matches(report.topic())) {
-                int index = indexOf(tracks, track -> track.getCollection().equals(rule.name()));
-                CollectionTrack before = index < 0 ? null : tracks.get(index);
-                put(tracks, index, visits.afterFix(collection, before, reported, report.topic(), timerStart));
-            }
+        Fix fix = report.fix();
+        if (report.isLive()) {
+            int firstEvent = events.size();
+            boolean isLate = fix != null && !live.apply(fix, report.topic(), report.appendedAt());
+            outcome = isLate ? Outcome.LATE : Outcome.APPLIED;
+            // The event "resumed" has the new location, but precedes the events that this location causes.
+            int geofenceEvents = events.size() - firstEvent;
+            silence.onLivePublication(report.topic(), report.appendedAt());
+            Collections.rotate(events.subList(firstEvent, events.size()), -geofenceEvents);
+        } else {
+            boolean isLate = fix != null && !replayed.apply(fix, report.topic(), report.appendedAt());
+            outcome = isLate ? Outcome.LATE : Outcome.REPLAYED;
         }
     }
 
@@ -136,118 +113,74 @@ final class EntityTrack {
      */
     void applyWill(Report will) {
         changed = true;
-        var unused = storePayload(will);
+        storePayload(will);
     }
 
     /**
-     * Stores the payload of a publication, unless a newer payload is stored for the same topic name. Returns the time
-     * that was used for this comparison.
+     * Stores the payload of a publication, unless a newer payload is stored for the same topic name. The payloads stay
+     * ordered by time, and the oldest is evicted if there are too many.
      */
-    private long storePayload(Report report) {
-        int index = indexOf(payloads, payload -> payload.getTopic().equals(report.topic()));
-        long last = index < 0 ? 0 : payloads.get(index).getTime();
-        long time = FixOrder.timeOf(
-                report.eventTime(),
-                report.appendedAt(),
-                !report.publication().getEdge().isEmpty(),
-                last);
-        if (index < 0 || time >= last) {
-            if (index >= 0 || payloads.size() == MAX_PAYLOADS) {
-                payloads.remove(Math.max(0, index));
-            }
-            ByteBuffer payload = report.publication().getPayload();
-            payloads.add(
-                    new StatePayload(report.topic(), time, payload.remaining() > MAX_PAYLOAD_BYTES ? null : payload));
+    private void storePayload(Report report) {
+        long last = 0;
+        for (StatePayload stored : payloads) {
+            last = stored.getTopic().equals(report.topic()) ? stored.getTime() : last;
         }
-        return time;
-    }
-
-    /**
-     * Stores a fix as the entity's latest location, unless a newer fix is stored. Returns the time that was used for
-     * this comparison.
-     */
-    private long storeFix(Fix reported) {
-        StateFix next = GeofenceVisits.stateAfter(fix, reported);
-        if (fix == null || next.getTime() >= fix.getTime()) {
-            fix = next;
-        } else {
-            outcome = Outcome.LATE;
-        }
-        return next.getTime();
-    }
-
-    /**
-     * Restarts the timer of a silence rule, and emits a {@code resumed} event if the entity was silent. A publication
-     * that is history (more than an hour old) only postpones a running timer: it starts no timer and causes no event.
-     */
-    private void restartTimer(SilenceRule rule, Report report, boolean isHistory) {
-        int index = indexOf(silenceTimers, timer -> timer.getRule().equals(rule.name()));
-        boolean isSilent = index >= 0 && silenceTimers.get(index).getSilent();
-        if (isHistory && (index < 0 || isSilent)) {
+        // A replayed payload that is dated ahead would make the entity's first live payloads late.
+        long time = report.isLive()
+                ? FixOrder.timeOf(report.eventTime(), report.appendedAt(), /* isLive= */ true, last)
+                : Math.min(report.eventTime(), report.appendedAt());
+        if (last != 0 && time < last) {
             return;
         }
-        long now = report.appendedAt();
-        if (isSilent) {
-            long since = silenceTimers.get(index).getLastHeard();
-            events.add(TrackerEvent.ofSilence(TrackerEvent.RESUMED, entity, rule.name(), since, now, fix));
+        ByteBuffer payload = report.publication().getPayload();
+        payloads.removeIf(stored -> stored.getTopic().equals(report.topic()));
+        payloads.add(new StatePayload(report.topic(), time, payload.remaining() > MAX_PAYLOAD_BYTES ? null : payload));
+        payloads.sort(BY_TIME);
+        if (payloads.size() > MAX_PAYLOADS) {
+            payloads.remove(0);
         }
-        put(silenceTimers, index, new SilenceTimer(rule.name(), now, report.topic(), /* silent= */ false));
+    }
+
+    private void onSilenceEvent(String event, String rule, long since, long time) {
+        events.add(TrackerEvent.ofSilence(event, entity, rule, since, time, live.fix()));
+    }
+
+    /** Tests the fix that the latest state shows against the current geofences, and emits the resulting events. */
+    void reconcileVisits() {
+        if (live.fix() != null) {
+            live.reconcile();
+        } else {
+            replayed.reconcileNewest();
+        }
+    }
+
+    boolean isDwellDue(Uptime uptime) {
+        return live.nextDue(uptime) <= uptime.until();
     }
 
     /** Emits a {@code dwell} event for each geofence visit whose dwell time has elapsed by the end of the uptime. */
     void fireDwellTimers(Uptime uptime) {
-        for (ListIterator<CollectionTrack> all = tracks.listIterator(); all.hasNext(); ) {
-            CollectionTrack track = all.next();
-            GeofenceCollection collection = rules.collections().get(track.getCollection());
-            if (collection != null) {
-                replace(all, track, visits.fireDwellTimers(collection, track, uptime));
-            }
-        }
+        live.fireDwellTimers(uptime);
     }
 
     /**
-     * Emits a {@code silent} event for each silence timer that has elapsed by the end of the uptime. The caller must
-     * already have applied all publications up to that time.
+     * Applies new and changed silence rules, and emits a {@code silent} event for each timer that has elapsed by the
+     * end of the uptime. The caller must already have applied all publications up to that time.
      */
     void fireSilenceTimers(Uptime uptime) {
-        for (ListIterator<SilenceTimer> all = silenceTimers.listIterator(); all.hasNext(); ) {
-            SilenceTimer timer = all.next();
-            long due = due(timer, uptime);
-            if (due <= uptime.until()) {
-                events.add(TrackerEvent.ofSilence(
-                        TrackerEvent.SILENT, entity, timer.getRule(), timer.getLastHeard(), due, fix));
-                replace(
-                        all,
-                        timer,
-                        new SilenceTimer(timer.getRule(), timer.getLastHeard(), timer.getTopic(), /* silent= */ true));
-            }
-        }
-    }
-
-    private long due(SilenceTimer timer, Uptime uptime) {
-        SilenceRule rule = Objects.requireNonNull(rules.silenceRule(timer.getRule()));
-        return timer.getSilent() ? NEVER : uptime.due(timer.getLastHeard(), rule.afterMillis());
+        silence.reconcile();
+        silence.fire(uptime);
     }
 
     /**
-     * Returns the time at which the next timer elapses, assuming that no outage interrupts the uptime. Returns
+     * Returns the time at which the next timer elapses, assuming that no further outage interrupts the uptime. Returns
      * {@link #NEVER} if no timer is running.
      */
     long nextDue(Uptime uptime) {
-        long next = NEVER;
-        for (SilenceTimer timer : silenceTimers) {
-            next = Math.min(next, due(timer, uptime));
-        }
-        for (CollectionTrack track : tracks) {
-            GeofenceCollection collection = rules.collections().get(track.getCollection());
-            if (collection != null) {
-                next = Math.min(next, GeofenceVisits.nextDue(collection, track, uptime));
-            }
-        }
-        return next;
+        return Math.min(live.nextDue(uptime), silence.nextDue(uptime));
     }
 
-    /** Returns whether the applied publication was current, late or history, for the metrics. */
+    /** Returns whether the applied publication was current, late or replayed, for the metrics. */
     Outcome outcome() {
         return outcome;
     }
@@ -258,7 +191,7 @@ final class EntityTrack {
     }
 
     boolean hasChanged() {
-        return changed;
+        return changed || live.hasChanged() || replayed.hasChanged() || silence.hasChanged();
     }
 
     /** Returns the events that the changes to this working copy have caused, in the order in which to publish them. */
@@ -274,16 +207,27 @@ final class EntityTrack {
      */
     TrackedEntity toRecord(long writtenAt, boolean written) {
         return new TrackedEntity(
-                lastHeard, fix, payloads, tracks, silenceTimers, writtenAt, written, null, null, List.of(), owner);
+                lastHeard,
+                live.fix(),
+                payloads,
+                live.tracks(),
+                silence.timers(),
+                writtenAt,
+                written,
+                live.fixTopic(),
+                silence.liveTopics(),
+                replayed.toRecords(),
+                owner);
     }
 
     /**
      * Returns the record for the Kafka topic {@code state}, which is the part of the entity's state that applications
-     * read.
+     * read. Until the entity's first live fix, the record shows the end of the newest replayed trip.
      */
     EntityState toLatestState() {
+        ReplayedTrip shown = live.fix() == null ? replayed.newest() : null;
         List<StateGeofence> geofences = new ArrayList<>();
-        for (CollectionTrack track : tracks) {
+        for (CollectionTrack track : shown == null ? live.tracks() : shown.getTracks()) {
             String collection = track.getCollection();
             if (rules.definesCollection(collection)) {
                 track.getVisits()
@@ -291,33 +235,7 @@ final class EntityTrack {
                                 geofences.add(new StateGeofence(collection, visit.getGeofence(), visit.getSince())));
             }
         }
-        List<String> silent = silenceTimers.stream()
-                .filter(SilenceTimer::getSilent)
-                .map(SilenceTimer::getRule)
-                .toList();
-        return new EntityState(lastHeard, fix, payloads, geofences, silent);
-    }
-
-    private <T> void replace(ListIterator<T> position, T before, T after) {
-        changed |= after != before;
-        position.set(after);
-    }
-
-    private static <T> int indexOf(List<T> list, Predicate<T> wanted) {
-        for (int i = 0; i < list.size(); i++) {
-            if (wanted.test(list.get(i))) {
-                return i;
-            }
-        }
-        return -1;
-    }
-
-    /** Replaces the element at the index, or appends the value if the index is negative. */
-    private static <T> void put(List<T> list, int index, T value) {
-        if (index < 0) {
-            list.add(value);
-        } else {
-            list.set(index, value);
-        }
+        return new EntityState(
+                lastHeard, shown == null ? live.fix() : shown.getFix(), payloads, geofences, silence.silentRules());
     }
 }

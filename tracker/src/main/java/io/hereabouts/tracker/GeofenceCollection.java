@@ -142,11 +142,6 @@ final class GeofenceCollection {
         return members.get(id);
     }
 
-    /** Returns whether this collection contains the id of every geofence of another collection. */
-    boolean containsAll(GeofenceCollection other) {
-        return members.keySet().containsAll(other.members.keySet());
-    }
-
     /**
      * Returns the geofences that a new location may be inside of or, if the collection detects crossings, that the line
      * from the previous location may cross. {@link EventRule#apply} tests these candidates exactly.

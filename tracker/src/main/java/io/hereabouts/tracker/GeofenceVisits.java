@@ -1,5 +1,8 @@
 package io.hereabouts.tracker;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.LastFix;
@@ -13,38 +16,69 @@ import io.hereabouts.tracker.GeofenceCollection.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Updates the visits of one entity to the geofences of a collection, and emits their events. A visit lasts from enter
- * to exit. The {@link EventRule} decides which events a fix causes, and this class adds the dwell timer and the removal
+ * to exit. The {@link EventRule} decides which events a fix causes, and this class adds the dwell timer and the changes
  * of geofences.
+ *
+ * <p>A visit needs two fixes inside the geofence: the last fix on the collection's topic filter, and the entity's latest
+ * fix on any topic name. Usually these are the same fix. A fix on another topic name therefore ends a visit, but does not
+ * reveal a visit to any other geofence.
  *
  * <p>A {@link CollectionTrack} holds the entity's visits for one collection. The methods do not modify it, but return a
  * new track, or the same track if nothing has changed. Times are epoch milliseconds.
  */
 final class GeofenceVisits {
 
-    /**
-     * The start time that means that no dwell timer is running. It is used after a fix that is more than an hour old.
-     */
-    static final long NO_TIMER = 0;
+    /** The start time that means that no dwell timer is running, as in a replayed trip. */
+    private static final long NO_TIMER = 0;
 
     private static final Comparator<EventRule.Occurrence<Member>> EXITS_FIRST =
             Comparator.<EventRule.Occurrence<Member>, Event>comparing(EventRule.Occurrence::event)
                     .thenComparing(occurrence -> occurrence.fence().id());
 
     private final String entity;
-    private final Consumer<TrackerEvent> events;
+    private final boolean isReplayed;
+    private final long now;
+    private final List<TrackerEvent> events;
 
-    GeofenceVisits(String entity, Consumer<TrackerEvent> events) {
+    private GeofenceVisits(String entity, boolean isReplayed, long now, List<TrackerEvent> events) {
         this.entity = entity;
+        this.isReplayed = isReplayed;
+        this.now = now;
         this.events = events;
+    }
+
+    /**
+     * Returns the rules for the live fixes of an entity.
+     *
+     * @param now the time of the events that changes of geofences cause
+     * @param events receives the events
+     */
+    static GeofenceVisits live(String entity, long now, List<TrackerEvent> events) {
+        return new GeofenceVisits(entity, /* isReplayed= */ false, now, events);
+    }
+
+    /**
+     * Returns the rules for the replayed fixes of an entity. These fixes start no timer, and all of their events have
+     * the time of a fix and are marked as replayed.
+     */
+    static GeofenceVisits replayed(String entity, List<TrackerEvent> events) {
+        return new GeofenceVisits(entity, /* isReplayed= */ true, /* now= */ Long.MIN_VALUE, events);
+    }
+
+    List<TrackerEvent> events() {
+        return events;
     }
 
     /**
@@ -65,10 +99,16 @@ final class GeofenceVisits {
      *
      * @param track the previous track, or null before the first fix. All of its visits must be to current members of
      *     the collection.
-     * @param timerStart the time at which Kafka stored the fix, or {@link #NO_TIMER} if the fix is history
+     * @param appendedAt the time at which Kafka stored the fix
+     * @param latest the entity's latest fix on any topic name, which may be the given fix
      */
     CollectionTrack afterFix(
-            GeofenceCollection collection, @Nullable CollectionTrack track, Fix fix, String topic, long timerStart) {
+            GeofenceCollection collection,
+            @Nullable CollectionTrack track,
+            Fix fix,
+            String topic,
+            long appendedAt,
+            StateFix latest) {
         StateFix previous = track == null ? null : track.getFix();
         LastFix last = lastFix(previous);
         if (track != null && last.isNewerThan(fix)) {
@@ -78,29 +118,44 @@ final class GeofenceVisits {
         List<Visit<Member>> visits = new ArrayList<>();
         for (CollectionVisit visit : track == null ? List.<CollectionVisit>of() : track.getVisits()) {
             entered.put(visit.getGeofence(), visit.getSince());
-            visits.add(new Visit<>(Objects.requireNonNull(collection.member(visit.getGeofence())), visit.getMillis()));
+            visits.add(new Visit<>(memberOf(collection, visit), millisAt(last, visit, last.millisUntil(fix))));
         }
-        EventRule.Result<Member> result =
-                EventRule.apply(last, visits, fix, collection.candidates(last.origin(fix), fix.location()));
         StateFix next = stateAfter(previous, fix);
+        List<Member> candidates = collection.candidates(last.origin(fix), fix.location());
+        if (!isSamePlace(next, latest)) {
+            WorkBudget budget = WorkBudget.forOneLocation();
+            candidates.removeIf(member -> member.area().covers(fix.location(), budget)
+                    && !member.area().covers(locationOf(latest), budget));
+        }
+        EventRule.Result<Member> result = EventRule.apply(last, visits, fix, candidates);
         String name = collection.rule().name();
         result.events().sort(EXITS_FIRST);
         for (EventRule.Occurrence<Member> occurrence : result.events()) {
             Member member = occurrence.fence();
             CollectionVisit visit = stored(new Visit<>(member, 0), entered, next);
-            TrackerEvent event = TrackerEvent.atGeofence(occurrence.event(), entity, name, visit, next.getTime(), next);
+            ObjectNode payload = emit(occurrence.event(), name, visit, next.getTime(), next);
             if (occurrence.event() == Event.ENTER && !isOutside(previous, member)) {
-                event.payload().put("initial", true);
+                payload.put("initial", true);
             }
-            events.accept(event);
         }
         List<CollectionVisit> after = new ArrayList<>(result.visits().size());
         result.visits().forEach(visit -> after.add(stored(visit, entered, next)));
-        boolean detectsExit = collection.rule().detection().events().contains(Event.EXIT);
         // A parked device may repeat its last fix. That adds no time to its visits, so the dwell timer must keep
         // running instead of being restarted.
         long running = track != null && last.advance(fix).equals(last) ? track.getTimerStart() : NO_TIMER;
-        return new CollectionTrack(name, next, topic, running == NO_TIMER ? timerStart : running, detectsExit, after);
+        long timerStart = running == NO_TIMER && !isReplayed ? appendedAt : running;
+        return new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after);
+    }
+
+    /**
+     * Returns how long a visit had lasted at the last fix. The result is negative if a change of the geofence has begun
+     * the visit after that fix, so that the time before the change does not count toward the dwell event.
+     *
+     * @param elapsed the milliseconds from the last fix to the next one
+     */
+    private static long millisAt(LastFix last, CollectionVisit visit, long elapsed) {
+        long millis = -Math.min(visit.getSince() - last.time(), elapsed);
+        return visit.getMillis() == 0 && millis < Visit.DWELT ? millis : visit.getMillis();
     }
 
     /**
@@ -110,8 +165,9 @@ final class GeofenceVisits {
      */
     private static CollectionVisit stored(Visit<Member> visit, Map<String, Long> entered, StateFix fix) {
         Member member = visit.fence();
+        long millis = visit.millis() < Visit.DWELT ? 0 : visit.millis();
         return new CollectionVisit(
-                member.id(), entered.getOrDefault(member.id(), fix.getTime()), visit.millis(), member.properties());
+                member.id(), entered.getOrDefault(member.id(), fix.getTime()), millis, member.properties());
     }
 
     /**
@@ -119,27 +175,111 @@ final class GeofenceVisits {
      * outside, because the geofence may have been added or moved after that fix.
      */
     private static boolean isOutside(@Nullable StateFix fix, Member member) {
-        return fix != null && !member.area().covers(new Location(fix.getLon(), fix.getLat()));
+        return fix != null && !member.area().covers(locationOf(fix));
+    }
+
+    /**
+     * Returns a track whose fix is the entity's latest fix. The given track has another fix, or is null, only if the
+     * collection's topic filter did not match when the latest fix arrived.
+     */
+    CollectionTrack withFix(
+            GeofenceCollection collection, @Nullable CollectionTrack track, StateFix latest, String topic) {
+        if (track != null && isSamePlace(track.getFix(), latest)) {
+            return track;
+        }
+        return new CollectionTrack(
+                collection.rule().name(),
+                latest,
+                topic,
+                isReplayed ? NO_TIMER : now,
+                detects(collection, Event.EXIT),
+                track == null ? List.of() : track.getVisits());
+    }
+
+    /** Applies the entity's latest fix, which does not match the collection's topic filter, and emits its events. */
+    CollectionTrack afterFixOnOtherTopic(GeofenceCollection collection, CollectionTrack track, StateFix latest) {
+        return testAgain(collection, track, latest, latest.getTime(), (event, payload) -> {});
+    }
+
+    /**
+     * Tests the last fixes against the current geofences of a collection, and emits an event for each geofence that has
+     * moved away from the entity, or has appeared around it.
+     *
+     * @param latest the entity's latest fix on any topic name
+     * @throws TooComplexException if the tests take too much work. No event was emitted then.
+     */
+    CollectionTrack afterChange(GeofenceCollection collection, CollectionTrack track, StateFix latest) {
+        return testAgain(collection, track, latest, timeOfChange(latest), (event, payload) -> {
+            if (event == Event.ENTER) {
+                payload.put("initial", true);
+            }
+            payload.put("reason", "changed");
+        });
+    }
+
+    private CollectionTrack testAgain(
+            GeofenceCollection collection,
+            CollectionTrack track,
+            StateFix latest,
+            long time,
+            BiConsumer<Event, ObjectNode> annotate) {
+        Map<Member, CollectionVisit> before = new LinkedHashMap<>();
+        track.getVisits().forEach(visit -> before.put(memberOf(collection, visit), visit));
+        Set<Member> inside = new HashSet<>(before.keySet());
+        inside.addAll(collection.candidates(null, locationOf(track.getFix())));
+        WorkBudget budget = WorkBudget.forOneLocation();
+        for (StateFix fix : isSamePlace(track.getFix(), latest) ? List.of(latest) : List.of(track.getFix(), latest)) {
+            Location location = locationOf(fix);
+            inside.removeIf(member -> !member.area().covers(location, budget)
+                    && !(before.containsKey(member)
+                            && EventRule.isWithinTolerance(member, location, fix.getAccuracy(), budget)));
+        }
+        if (inside.equals(before.keySet())) {
+            return track;
+        }
+        BiConsumer<Event, CollectionVisit> report = (event, visit) -> {
+            if (detects(collection, event)) {
+                annotate.accept(event, emit(event, track.getCollection(), visit, time, latest));
+            }
+        };
+        List<CollectionVisit> after = new ArrayList<>();
+        before.forEach((member, visit) -> {
+            if (inside.remove(member)) {
+                after.add(visit);
+            } else {
+                report.accept(Event.EXIT, visit);
+            }
+        });
+        for (Member member :
+                inside.stream().sorted(Comparator.comparing(Member::id)).toList()) {
+            CollectionVisit visit = new CollectionVisit(member.id(), time, 0L, member.properties());
+            after.add(visit);
+            report.accept(Event.ENTER, visit);
+        }
+        return withVisits(track, after);
     }
 
     /**
      * Ends the visits to removed geofences, and emits an exit event for each if the collection detects exits.
      *
      * @param isRemoved tests the entity id of a geofence
+     * @param latest the entity's latest fix on any topic name
      */
-    CollectionTrack exitRemoved(CollectionTrack track, Predicate<String> isRemoved, long now) {
+    CollectionTrack exitRemoved(CollectionTrack track, Predicate<String> isRemoved, StateFix latest) {
         List<CollectionVisit> remaining = new ArrayList<>();
         for (CollectionVisit visit : track.getVisits()) {
             if (!isRemoved.test(visit.getGeofence())) {
                 remaining.add(visit);
             } else if (track.getDetectsExit()) {
-                TrackerEvent exit =
-                        TrackerEvent.atGeofence(Event.EXIT, entity, track.getCollection(), visit, now, track.getFix());
-                exit.payload().put("reason", "removed");
-                events.accept(exit);
+                emit(Event.EXIT, track.getCollection(), visit, timeOfChange(latest), track.getFix())
+                        .put("reason", "removed");
             }
         }
         return remaining.size() == track.getVisits().size() ? track : withVisits(track, remaining);
+    }
+
+    private long timeOfChange(StateFix latest) {
+        return Math.max(now, latest.getTime());
     }
 
     /**
@@ -159,9 +299,8 @@ final class GeofenceVisits {
             }
             // The event time is extrapolated from the device's own clock, so that it is consistent with the times of
             // the enter and exit events.
-            long time = track.getFix().getTime() + due - track.getTimerStart();
-            events.accept(
-                    TrackerEvent.atGeofence(Event.DWELL, entity, track.getCollection(), visit, time, track.getFix()));
+            long time = beganAfterFix(track, visit) ? due : track.getFix().getTime() + due - track.getTimerStart();
+            var unused = emit(Event.DWELL, track.getCollection(), visit, time, track.getFix());
             after.add(new CollectionVisit(visit.getGeofence(), visit.getSince(), Visit.DWELT, visit.getProperties()));
         }
         return withVisits(track, after);
@@ -178,14 +317,48 @@ final class GeofenceVisits {
 
     private static long due(
             GeofenceCollection collection, CollectionTrack track, CollectionVisit visit, Uptime uptime) {
-        var detection = collection.rule().detection();
         if (track.getTimerStart() == NO_TIMER
                 || visit.getMillis() == Visit.DWELT
-                || !detection.events().contains(Event.DWELL)) {
+                || !detects(collection, Event.DWELL)) {
             return EntityTrack.NEVER;
         }
-        long remaining = Math.max(0, detection.dwellMillis() - visit.getMillis());
-        return uptime.due(track.getTimerStart(), remaining);
+        long remaining = Math.max(0, collection.rule().detection().dwellMillis() - visit.getMillis());
+        return uptime.due(beganAfterFix(track, visit) ? visit.getSince() : track.getTimerStart(), remaining);
+    }
+
+    /** Returns whether a visit has begun after the track's last fix, for example because its geofence was created. */
+    private static boolean beganAfterFix(CollectionTrack track, CollectionVisit visit) {
+        return visit.getSince() > track.getFix().getTime();
+    }
+
+    /**
+     * Emits an event, and returns its payload so that the caller can add members. An event is never dated before the
+     * start of its visit, although its fix may have been measured before the geofence was created.
+     */
+    private ObjectNode emit(Event event, String collection, CollectionVisit visit, long time, StateFix fix) {
+        TrackerEvent emitted =
+                TrackerEvent.atGeofence(event, entity, collection, visit, Math.max(time, visit.getSince()), fix);
+        if (isReplayed) {
+            emitted.payload().put(TrackerEvent.REPLAYED, true);
+        }
+        events.add(emitted);
+        return emitted.payload();
+    }
+
+    private static boolean detects(GeofenceCollection collection, Event event) {
+        return collection.rule().detection().events().contains(event);
+    }
+
+    private static Member memberOf(GeofenceCollection collection, CollectionVisit visit) {
+        return Objects.requireNonNull(collection.member(visit.getGeofence()));
+    }
+
+    private static Location locationOf(StateFix fix) {
+        return new Location(fix.getLon(), fix.getLat());
+    }
+
+    private static boolean isSamePlace(StateFix one, StateFix other) {
+        return one.getLon() == other.getLon() && one.getLat() == other.getLat();
     }
 
     private static CollectionTrack withVisits(CollectionTrack track, List<CollectionVisit> visits) {

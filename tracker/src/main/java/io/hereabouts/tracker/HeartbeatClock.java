@@ -1,12 +1,15 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.runtime.kafka.EdgeEvent;
+import io.hereabouts.runtime.kafka.EdgeRegistry;
 import io.hereabouts.runtime.kafka.EdgeRegistry.Lease;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.schemas.avro.UptimeCheckpoint;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -18,7 +21,8 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>The clock stops during an outage of the edges ({@link EdgeUptime}), and while the trackers have a backlog
  * ({@link PartitionClocks}). Otherwise an entity could be reported as silent although it has tried to publish. This
- * class reads the heartbeats and offsets that these two classes need from Kafka. Thread-safe.
+ * class reads the heartbeats and offsets that these two classes need from Kafka. It also writes a checkpoint of the
+ * uptime, which outlasts the compaction of the heartbeats. Thread-safe.
  */
 final class HeartbeatClock implements TimerClock, AutoCloseable {
 
@@ -58,6 +62,8 @@ final class HeartbeatClock implements TimerClock, AutoCloseable {
             follower.close();
             throw e;
         }
+        edges.restore(log.registry().uptime());
+        latest = edges.current();
         follower.start();
     }
 
@@ -67,8 +73,8 @@ final class HeartbeatClock implements TimerClock, AutoCloseable {
     }
 
     @Override
-    public Uptime processedBy(int partition) {
-        return partitions.processedBy(partition);
+    public long processedUntil(int partition) {
+        return partitions.processedUntil(partition);
     }
 
     HealthCheck health() {
@@ -85,12 +91,14 @@ final class HeartbeatClock implements TimerClock, AutoCloseable {
 
     private void poll() throws InterruptedException {
         log.read(this::onEvent);
-        boolean isBehind = IntStream.range(0, topics.partitions())
-                .anyMatch(p -> !processedBy(p).equals(latest));
+        boolean isBehind = IntStream.range(0, topics.partitions()).anyMatch(p -> processedUntil(p) != latest.until());
         if (isBehind && System.nanoTime() - checkedAt >= CHECK_INTERVAL_NANOS && receivesPublications.getAsBoolean()) {
             groups.offsets(topics)
-                    .forEach((p, offsets) -> partitions.observe(p, offsets.position(), offsets.end(), latest));
+                    .forEach((p, offsets) -> partitions.observe(p, offsets.position(), offsets.end(), latest.until()));
             checkedAt = System.nanoTime();
+        }
+        if (edges.isCheckpointDue(log.registry().uptime())) {
+            var unused = log.write(EdgeRegistry.uptimeKey(), Framing.encode(new UptimeCheckpoint(latest.periods())));
         }
     }
 

@@ -10,37 +10,37 @@ import java.util.concurrent.ConcurrentHashMap;
  * the heartbeat lie below that offset. When the trackers have committed that offset, the partition's clock advances to
  * the time of the heartbeat.
  *
- * <p>Only one thread may call {@link #observe}, and any thread may call {@link #processedBy}.
+ * <p>Only one thread may call {@link #observe}, and any thread may call {@link #processedUntil}.
  */
 final class PartitionClocks {
 
     /**
-     * A planned advance: the clock of a partition moves to {@code uptime} once the trackers have committed
+     * A planned advance: the clock of a partition moves to {@code time} once the trackers have committed
      * {@code endOffset}.
      */
-    private record Pending(Uptime uptime, long endOffset) {}
+    private record Pending(long time, long endOffset) {}
 
     private final Map<Integer, Pending> pending = new HashMap<>();
-    private final Map<Integer, Uptime> processed = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> processed = new ConcurrentHashMap<>();
 
-    /** Returns the latest uptime whose publications in a partition have all been processed. */
-    Uptime processedBy(int partition) {
-        return processed.getOrDefault(partition, Uptime.NONE);
+    /** Returns the time, in epoch milliseconds, up to which all publications in a partition have been processed. */
+    long processedUntil(int partition) {
+        return processed.getOrDefault(partition, 0L);
     }
 
     /**
      * Advances the clock of a partition if the trackers have committed the awaited offset, and records the next offset
-     * to wait for. The offsets must have been read after the last heartbeat of {@code latest}.
+     * to wait for. The offsets must have been read after the heartbeat with the time {@code latest}.
      *
      * @param position the offset that the trackers read next, according to their last commit
      */
-    void observe(int partition, long position, long endOffset, Uptime latest) {
+    void observe(int partition, long position, long endOffset, long latest) {
         Pending next = pending.get(partition);
         if (next != null && position >= next.endOffset) {
-            processed.put(partition, next.uptime);
+            processed.put(partition, next.time);
             pending.remove(partition);
         }
-        if (!latest.equals(processedBy(partition))) {
+        if (latest != processedUntil(partition)) {
             pending.putIfAbsent(partition, new Pending(latest, endOffset));
         }
     }

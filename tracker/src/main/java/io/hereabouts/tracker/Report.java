@@ -5,6 +5,7 @@ import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Fixes;
@@ -20,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param fix the location and time that the publication reports; null if it has no location
  * @param eventTime the event time of the publication; see {@link EventTimeProperty#timeOf}
  * @param appendedAt the time at which Kafka stored the publication
+ * @param isLive false if the publication is marked as replayed
  */
-record Report(String entity, Publication publication, @Nullable Fix fix, long eventTime, long appendedAt) {
+record Report(
+        String entity, Publication publication, @Nullable Fix fix, long eventTime, long appendedAt, boolean isLive) {
 
     /**
      * Decodes a record of the Kafka topic {@code publications}.
@@ -35,7 +38,13 @@ record Report(String entity, Publication publication, @Nullable Fix fix, long ev
             Publication publication = Framing.decode(value, Publication.class);
             var unused = TopicName.parse(publication.getTopic());
             Fix fix = Fixes.of(entity, publication, names, appendedAt, /* offset= */ 0);
-            return new Report(entity, publication, fix, EventTimeProperty.timeOf(publication, names), appendedAt);
+            return new Report(
+                    entity,
+                    publication,
+                    fix,
+                    EventTimeProperty.timeOf(publication, names),
+                    appendedAt,
+                    !ReplayedProperty.isIn(publication, names));
         } catch (IllegalArgumentException e) {
             throw new UndecodableException(String.valueOf(e.getMessage()));
         }
@@ -61,6 +70,6 @@ record Report(String entity, Publication publication, @Nullable Fix fix, long ev
     }
 
     Report withoutFix() {
-        return new Report(entity, publication, null, eventTime, appendedAt);
+        return new Report(entity, publication, null, eventTime, appendedAt, isLive);
     }
 }

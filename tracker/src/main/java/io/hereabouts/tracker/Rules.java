@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param collections the resolved collections by name. A collection of the file is missing until it has been resolved
  *     once.
- * @param epoch a number that increases with each change that can affect stored entities: a new file, or the removal of
- *     a geofence
+ * @param epoch a number that increases with each change that can affect stored entities: a new file, or a change of
+ *     a collection's geofences
  */
 record Rules(TrackerFile file, Map<String, GeofenceCollection> collections, long epoch) {
 
@@ -20,12 +20,16 @@ record Rules(TrackerFile file, Map<String, GeofenceCollection> collections, long
     }
 
     /**
-     * Returns whether a collection was removed from the tracker file, so that the visits to its geofences must end.
-     * Always false for a tracker without a file, because a forgotten setting must not cause an exit event for every
-     * parked vehicle.
+     * Returns whether a tracker file is configured. Without one, the tracker keeps the stored visits and timers, because
+     * a forgotten setting must not cause an event for every parked vehicle.
      */
+    boolean hasFile() {
+        return !file.equals(TrackerFile.NONE);
+    }
+
+    /** Returns whether a collection was removed from the tracker file, so that the visits to its geofences must end. */
     boolean hasRemoved(String collection) {
-        return !file.equals(TrackerFile.NONE) && !definesCollection(collection);
+        return hasFile() && !definesCollection(collection);
     }
 
     @Nullable

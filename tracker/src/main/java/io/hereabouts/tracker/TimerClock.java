@@ -3,15 +3,12 @@ package io.hereabouts.tracker;
 /** Provides the time up to which the tasks of a tracker may fire their timers. Thread-safe; no method blocks. */
 interface TimerClock {
 
-    /**
-     * Returns the latest period in which devices could publish. A task may not have read all publications of this
-     * period yet.
-     */
+    /** Returns the periods in which devices could publish. A task may not have read all their publications yet. */
     Uptime latest();
 
     /**
-     * Returns the latest period whose publications in a partition have all been processed. If the tracker has seen no
-     * publication about an entity during a part of this period, the entity really was silent then.
+     * Returns the time, in epoch milliseconds, up to which all publications in a partition have been processed. If the
+     * tracker has seen no publication about an entity in the uptime before that, the entity really was silent then.
      */
-    Uptime processedBy(int partition);
+    long processedUntil(int partition);
 }

@@ -30,16 +30,20 @@ import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies the publications of one partition to the {@link EntityTrack}s in its state store, and writes their events and
  * their latest state. Once a second it fires the timers that are due. Confined to its stream thread.
  *
  * <p>Only the state store is durable. A <em>sweep</em> visits all entities in it, a page at a time: to find the running
- * timers after the task has started, to apply changed rules to entities that are not publishing, and to delete expired
+ * timers after the task has started, to apply changed rules and geofences to entities that are not publishing, and to delete expired
  * entities.
  */
 final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], byte[]> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TrackProcessor.class);
 
     /** The minimum time between two records about the same entity in the Kafka topic {@code state}. */
     private static final long WRITE_INTERVAL_MILLIS = 1_000;
@@ -210,7 +214,11 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         EntityTrack track = load(report.entity(), stored);
         // During a backlog, no punctuation has fired the dwell timers that were due before this publication. They are
         // fired first, so that dwell precedes exit.
-        track.fireDwellTimers(clock.latest().before(report.appendedAt()));
+        Uptime before = clock.latest().before(report.appendedAt());
+        if (track.isDwellDue(before)) {
+            track.reconcileVisits();
+            track.fireDwellTimers(before);
+        }
         change.accept(track, report);
         return save(report.entity(), stored, track) ? Optional.of(track.outcome()) : Optional.empty();
     }
@@ -234,7 +242,10 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             return false;
         }
         for (TrackerEvent event : track.events()) {
-            forward(TrackerTopology.EVENTS, entity, Framing.encode(event.toPublication(newPublicationId())));
+            forward(
+                    TrackerTopology.EVENTS,
+                    entity,
+                    Framing.encode(event.toPublication(newPublicationId(), config.names())));
             metrics.event(event);
         }
         if (writes) {
@@ -274,7 +285,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     }
 
     private void punctuate(long now) {
-        Uptime processed = clock.processedBy(context().taskId().partition());
+        Uptime processed =
+                clock.latest().before(clock.processedUntil(context().taskId().partition()));
         long nanos = PUNCTUATION_NANOS / quota.tasks();
         store.continueForgetting(System.nanoTime() + nanos);
         sweep(processed, System.nanoTime() + nanos);
@@ -315,20 +327,31 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         }
     }
 
-    /** Applies the current rules and the due timers to an entity, without a publication. */
+    /** Applies the current rules and geofences and the due timers to an entity, without a publication. */
     private void refresh(String entity, @Nullable TrackedEntity stored, Uptime processed) {
         if (stored == null) {
             unwritten.remove(entity);
             return;
         }
         EntityTrack track = load(entity, stored);
+        track.reconcileVisits();
+        if (!fireTimersAndSave(entity, stored, track, processed)) {
+            LOG.warn(
+                    "Entity {} does not enter the new geofences at its last fix, because it would be in too many geofences at once",
+                    entity);
+            var unused = fireTimersAndSave(entity, stored, load(entity, stored), processed);
+        }
+    }
+
+    /** Returns false if nothing was saved or written, because the entity's state is too large. */
+    private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
         track.fireDwellTimers(processed);
         track.fireSilenceTimers(processed);
         if (track.hasChanged() || !stored.getWritten()) {
-            var unused = save(entity, stored, track);
-        } else {
-            timers.checkBy(entity, track.nextDue(clock.latest()));
+            return save(entity, stored, track);
         }
+        timers.checkBy(entity, track.nextDue(clock.latest()));
+        return true;
     }
 
     private void forward(String sink, String entity, byte @Nullable [] value) {

@@ -8,7 +8,9 @@ import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
@@ -25,6 +27,9 @@ record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix
 
     static final String SILENT = "silent";
     static final String RESUMED = "resumed";
+
+    /** The member of the payload that is true if a replayed fix has caused the event. */
+    static final String REPLAYED = "replayed";
 
     /** The client id that is recorded as the publisher of every event. */
     private static final String PUBLISHER = "hereabouts-tracker";
@@ -78,8 +83,8 @@ record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix
         return id.replace("%", "%25").replace("+", "%2B").replace("#", "%23");
     }
 
-    /** Returns the event as a publication at QoS 1 that never expires. */
-    Publication toPublication(String publicationId) {
+    /** Returns the event as a publication at QoS 1 that never expires. A replayed event is marked as such. */
+    Publication toPublication(String publicationId, UserPropertyNames names) {
         return new Publication(
                 topic,
                 fix == null ? null : new LonLat(fix.getLon(), fix.getLat(), fix.getAccuracy(), /* shown= */ true, null),
@@ -95,7 +100,7 @@ record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix
                 "application/json",
                 /* responseTopic= */ null,
                 /* correlationData= */ null,
-                List.of(),
+                payload.has(REPLAYED) ? List.of(ReplayedProperty.mark(names)) : List.of(),
                 StandardCharsets.UTF_8.encode(payload.toString()));
     }
 }

@@ -1,25 +1,74 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.schemas.avro.UptimePeriod;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
 /**
- * A period in which devices could publish without interruption, because at least one edge was running and could write
- * to Kafka. The tracker's timers count only such time. Both ends are epoch milliseconds by Kafka's clock.
+ * The periods in which devices could publish, because at least one edge was running and could write to Kafka. The gap
+ * between two periods is an outage, during which the tracker's timers pause. Times are epoch milliseconds by Kafka's
+ * clock. Immutable.
+ *
+ * @param periods the most recent periods, in ascending order and without overlaps
+ * @param until the time up to which timers may fire
  */
-record Uptime(long since, long until) {
+record Uptime(List<UptimePeriod> periods, long until) {
 
-    /** The empty period, in which no timer is due. */
-    static final Uptime NONE = new Uptime(0, 0);
+    /** The uptime without any period, in which no timer is due. */
+    static final Uptime NONE = new Uptime(List.of(), 0);
 
-    /**
-     * Returns the time at which a timer elapses that was started at {@code start} and runs for {@code millis}. A timer
-     * that was started before this period counts from {@link #since} instead. Just before that time no edge could write
-     * to Kafka, so the device may have tried in vain to publish.
-     */
-    long due(long start, long millis) {
-        return Math.max(start, since) + millis;
+    /** The time that devices get to reconnect after an outage. It is the longest backoff of common MQTT clients. */
+    private static final long RECONNECT_MILLIS = Duration.ofMinutes(2).toMillis();
+
+    private static final int MAX_PERIODS = 100;
+
+    /** Returns this uptime with one more period, which is merged with the periods that it touches. */
+    Uptime plus(long since, long end) {
+        List<UptimePeriod> merged = new ArrayList<>();
+        for (UptimePeriod period : periods) {
+            if (period.getUntil() < since || period.getSince() > end) {
+                merged.add(period);
+            } else {
+                since = Math.min(since, period.getSince());
+                end = Math.max(end, period.getUntil());
+            }
+        }
+        merged.add(new UptimePeriod(since, end));
+        merged.sort(Comparator.comparingLong(UptimePeriod::getSince));
+        return new Uptime(
+                List.copyOf(merged.subList(Math.max(0, merged.size() - MAX_PERIODS), merged.size())),
+                Math.max(until, end));
     }
 
-    /** Returns the part of this period that lies before the given time. */
+    /**
+     * Returns the time at which a timer elapses that was started at {@code start} and runs for {@code millis}. Each
+     * outage postpones the timer by its length. After an outage, the timer runs for at least two more minutes, or for
+     * {@code millis} if that is less. The time before the first period counts as uptime that an outage has ended.
+     */
+    long due(long start, long millis) {
+        int next = periods.size();
+        while (next > 0 && periods.get(next - 1).getSince() > start) {
+            next--;
+        }
+        long due = start + millis;
+        for (; next < periods.size(); next++) {
+            long outageEnd = periods.get(next).getSince();
+            if (next > 0) {
+                long outageStart = periods.get(next - 1).getUntil();
+                if (due <= outageStart) {
+                    break;
+                }
+                due += outageEnd - Math.max(start, outageStart);
+            }
+            due = Math.max(due, outageEnd + Math.min(millis, RECONNECT_MILLIS));
+        }
+        return due;
+    }
+
+    /** Returns the same periods, in which no timer fires after the given time. */
     Uptime before(long time) {
-        return new Uptime(since, Math.min(until, time));
+        return new Uptime(periods, Math.min(until, time));
     }
 }

@@ -46,6 +46,12 @@ class CollectionEventsTest {
         tracker.close();
     }
 
+    private List<String> geofences() throws Exception {
+        return requireNonNull(tracker.states().get("van/7")).getGeofences().stream()
+                .map(StateGeofence::getGeofence)
+                .toList();
+    }
+
     private void drive(double lon, double lat) {
         tracker.pass(Duration.ofMinutes(1));
         tracker.publish("van/7", tracker.fix(lon, lat));
@@ -112,6 +118,118 @@ class CollectionEventsTest {
         tracker.publish("van/7", tracker.fix(13.4, 52.5).setEventTime(tracker.now() - 1));
 
         assertThat(tracker.events()).isEmpty();
+    }
+
+    @Test
+    void shouldNotEnterASiteByAnOldFixWhileANewerOneOnAnotherTopicIsElsewhere() throws Exception {
+        tracker.publish("van/7", tracker.fix(13.45, 52.5).setTopic("other/7"));
+        tracker.publish("van/7", tracker.fix(13.4, 52.5).setEventTime(tracker.now() - 86_400_000));
+
+        assertThat(geofences()).isEmpty();
+        assertThat(tracker.events()).isEmpty();
+    }
+
+    @Test
+    void shouldEnterASiteByADelayedFixIfTheNewerOneOnAnotherTopicIsInsideToo() throws Exception {
+        tracker.publish("van/7", tracker.fix(13.4001, 52.5).setTopic("other/7"));
+        tracker.publish("van/7", tracker.fix(13.4, 52.5).setEventTime(tracker.now() - 2_000));
+
+        assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12");
+    }
+
+    @Test
+    void shouldExitByAFixOnAnotherTopic() throws Exception {
+        drive(13.4, 52.5);
+        tracker.pass(Duration.ofMinutes(1));
+        tracker.publish("van/7", tracker.fix(13.45, 52.5).setTopic("other/7"));
+
+        assertThat(geofences()).isEmpty();
+        assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12", "customers/exit/site/12");
+    }
+
+    @Test
+    void shouldReportTheExitsOfAllCollectionsBeforeTheirEnters() throws Exception {
+        tracker.addSite("depot/1", "POINT (13.45 52.5)");
+        tracker.useFile(FILE + "  depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50}");
+        drive(13.45, 52.5);
+        drive(13.4, 52.5);
+        drive(13.45, 52.5);
+
+        assertThat(tracker.eventTopics())
+                .containsExactly(
+                        "depots/enter/depot/1",
+                        "depots/exit/depot/1",
+                        "customers/enter/site/12",
+                        "customers/exit/site/12",
+                        "depots/enter/depot/1");
+    }
+
+    @Test
+    void shouldExitASleepingVanFromASiteThatMovesAway() throws Exception {
+        drive(13.4, 52.5);
+        tracker.pass(Duration.ofMinutes(1));
+        tracker.events();
+
+        tracker.addSite("site/12", "POINT (13.4009 52.5)");
+        assertThat(geofences()).as("within the hysteresis").containsExactly("site/12");
+        tracker.addSite("site/12", "POINT (13.45 52.5)");
+
+        assertThat(geofences()).isEmpty();
+        assertThat(tracker.events()).singleElement().satisfies(exit -> assertThat(
+                        payload(exit).toString().replace('"', '\''))
+                .isEqualTo("{'event':'exit','entity':'van/7','geofence':'site/12','collection':'customers',"
+                        + "'time':'2026-05-04T10:02:02Z','since':'2026-05-04T10:01:00Z','location':[13.4,52.5],"
+                        + "'properties':{'tier':'gold'},'reason':'changed'}"));
+    }
+
+    @Test
+    void shouldFollowTheDistanceOfACollectionWhileAVanSleeps() throws Exception {
+        drive(13.4006, 52.5);
+        tracker.useFile(FILE.replace("50", "10"));
+        assertThat(geofences()).isEmpty();
+        tracker.useFile(FILE);
+        assertThat(geofences()).containsExactly("site/12");
+
+        assertThat(tracker.eventTopics())
+                .containsExactly("customers/enter/site/12", "customers/exit/site/12", "customers/enter/site/12");
+    }
+
+    @Test
+    void shouldEnterASleepingVanIntoASiteThatIsCreatedAroundIt() throws Exception {
+        drive(13.45, 52.5);
+        tracker.publish("car/1", tracker.fix(13.45, 52.5).setTopic("private/gps"));
+        tracker.pass(Duration.ofMinutes(1));
+
+        tracker.addSite("site/13", "POINT (13.45 52.5)");
+
+        assertThat(geofences()).containsExactly("site/13");
+        assertThat(tracker.events()).singleElement().satisfies(enter -> assertThat(
+                        payload(enter).toString())
+                .contains("\"time\":\"2026-05-04T10:02:01Z\"", "\"initial\":true", "\"reason\":\"changed\""));
+    }
+
+    @Test
+    void shouldMoveASleepingVanToARenamedCollection() throws Exception {
+        drive(13.4, 52.5);
+        tracker.useFile(FILE.replace("customers", "clients"));
+        tracker.pass(Duration.ofSeconds(1));
+
+        assertThat(tracker.eventTopics())
+                .containsExactly("customers/enter/site/12", "customers/exit/site/12", "clients/enter/site/12");
+    }
+
+    @Test
+    void shouldNotDateAnExitBeforeTheCreationOfItsSite() throws Exception {
+        drive(13.45, 52.5);
+        long measured = tracker.now() + 1_000;
+        tracker.pass(Duration.ofMinutes(1));
+        tracker.addSite("site/13", "POINT (13.45 52.5)");
+        tracker.pass(Duration.ofSeconds(1));
+        tracker.publish("van/7", tracker.fix(14, 52.5).setEventTime(measured));
+
+        assertThat(tracker.events())
+                .extracting(Publication::getEventTime)
+                .containsExactly(tracker.now(), tracker.now());
     }
 
     @Test
@@ -219,5 +337,18 @@ class CollectionEventsTest {
 
         assertThat(tracker.deadLetterReasons()).containsExactly("too-complex");
         assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12");
+    }
+
+    @Test
+    void shouldStillExitASleepingVanFromADeletedSiteIfItsNewVisitsWouldBeTooLargeForKafka() throws Exception {
+        drive(13.4, 52.5);
+        Map<String, String> large = Map.of("tier", "x".repeat(16_000));
+        tracker.change(ChangeSet.upsert(IntStream.range(0, 60)
+                .mapToObj(i -> site("site/x" + i, "POINT (13.4 52.5)", large))
+                .toList()));
+        tracker.change(ChangeSet.delete(List.of(EntityId.of("site/12"))));
+
+        assertThat(geofences()).isEmpty();
+        assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12", "customers/exit/site/12");
     }
 }

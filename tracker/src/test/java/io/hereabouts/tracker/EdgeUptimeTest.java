@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.EdgeRegistry.Lease;
+import io.hereabouts.schemas.avro.UptimePeriod;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EdgeUptimeTest {
@@ -16,21 +18,49 @@ class EdgeUptimeTest {
         }
     }
 
-    @Test
-    void shouldBeginAgainWhenTheOnlyEdgeRestarts() {
-        heartbeats("east", "first", 100, 110, 120);
-        heartbeats("east", "second", 123);
-        assertThat(uptime.current()).isEqualTo(new Uptime(100_000, 120_000));
-
-        heartbeats("east", "second", 133);
-        assertThat(uptime.current()).isEqualTo(new Uptime(123_000, 133_000));
+    private List<String> periods() {
+        return uptime.current().periods().stream()
+                .map(period -> period.getSince() / 1_000 + "-" + period.getUntil() / 1_000)
+                .toList();
     }
 
     @Test
-    void shouldBeginAgainAfterAMissingHeartbeat() {
+    void shouldRestoreTheOutagesWhoseHeartbeatsCompactionHasDeleted() {
+        heartbeats("east", "third", 290, 300, 310);
+
+        uptime.restore(List.of(new UptimePeriod(100_000L, 150_000L), new UptimePeriod(200_000L, 300_000L)));
+
+        assertThat(periods()).containsExactly("100-150", "200-310");
+    }
+
+    @Test
+    void shouldAskForACheckpointOnceAMinute() {
+        assertThat(uptime.isCheckpointDue(List.of())).isFalse();
+        heartbeats("east", "first", 100, 110);
+        assertThat(uptime.isCheckpointDue(List.of())).isTrue();
+        List<UptimePeriod> checkpoint = uptime.current().periods();
+
+        heartbeats("east", "first", 120, 130, 140, 150, 160);
+        assertThat(uptime.isCheckpointDue(checkpoint)).isFalse();
+        heartbeats("east", "first", 170);
+        assertThat(uptime.isCheckpointDue(checkpoint)).isTrue();
+    }
+
+    @Test
+    void shouldSeeAnOutageWhenTheOnlyEdgeRestarts() {
+        heartbeats("east", "first", 100, 110, 120);
+        heartbeats("east", "second", 123);
+        assertThat(periods()).containsExactly("100-120");
+
+        heartbeats("east", "second", 133);
+        assertThat(periods()).containsExactly("100-120", "123-133");
+    }
+
+    @Test
+    void shouldSeeAnOutageAfterAMissingHeartbeat() {
         heartbeats("east", "first", 100, 110, 130, 140);
 
-        assertThat(uptime.current()).isEqualTo(new Uptime(130_000, 140_000));
+        assertThat(periods()).containsExactly("100-110", "130-140");
     }
 
     @Test
@@ -43,7 +73,7 @@ class EdgeUptimeTest {
         heartbeats("west", "first", 146);
         heartbeats("east", "second", 155, 165);
 
-        assertThat(uptime.current()).isEqualTo(new Uptime(100_000, 165_000));
+        assertThat(periods()).containsExactly("100-165");
     }
 
     @Test
@@ -51,6 +81,6 @@ class EdgeUptimeTest {
         uptime.onHeartbeat(EdgeId.of("east"), new Lease("first", "host", "", 1, 1, 0, 90_000));
         heartbeats("east", "first", 100, 110);
 
-        assertThat(uptime.current()).isEqualTo(new Uptime(100_000, 110_000));
+        assertThat(periods()).containsExactly("100-110");
     }
 }

@@ -89,6 +89,18 @@ class LatestStateTest {
     }
 
     @Test
+    void shouldOrderPayloadsByTheirTimeAndNeverEvictANewerOneForALateOne() throws Exception {
+        for (int topic = 1; topic <= 8; topic++) {
+            tracker.publish("van/7", tracker.message("route/" + topic, "").setEventTime(tracker.now() - topic));
+        }
+        tracker.publish("van/7", tracker.message("route/9", "").setEventTime(tracker.now() - HOUR));
+
+        assertThat(van().getPayloads())
+                .extracting(payload -> payload.getTopic().replace("route/", ""))
+                .containsExactly("8", "7", "6", "5", "4", "3", "2", "1");
+    }
+
+    @Test
     void shouldEvictTheOldestOfNineTopicNames() throws Exception {
         for (String topic : "1 2 3 4 5 6 7 8 1 9".split(" ", -1)) {
             tracker.publish("van/7", tracker.message(topic, ""));

@@ -10,6 +10,7 @@ import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.WillHeader;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,9 +42,10 @@ class TimersTest {
     }
 
     private Publication.Builder history(long secondsAfterItsStart) {
-        return tracker.fix(13.4, 52.5)
-                .setEdge("")
-                .setEventTime(TrackerDriver.START
+        return tracker.replayed(
+                13.4,
+                52.5,
+                TrackerDriver.START
                         .minus(ofHours(24))
                         .plusSeconds(secondsAfterItsStart)
                         .toEpochMilli());
@@ -83,12 +85,122 @@ class TimersTest {
     }
 
     @Test
-    void shouldWaitTheWholeTimeAgainAfterAnOutageOfTheEdges() throws Exception {
+    void shouldPauseATimerDuringAnOutage() throws Exception {
+        publishAtTheSite();
+        tracker.pass(ofSeconds(100));
+        tracker.passWithoutEdges(ofSeconds(1_000));
+
+        assertComesAfter(200, "vans/silent");
+    }
+
+    @Test
+    void shouldGiveDevicesTwoMinutesToReconnectAfterAnOutage() throws Exception {
         publishAtTheSite();
         tracker.pass(ofSeconds(299));
         tracker.passWithoutEdges(ofSeconds(1_000));
 
+        assertComesAfter(120, "vans/silent");
+    }
+
+    @Test
+    void shouldFireALongTimerDespiteShortOutages() throws Exception {
+        tracker.useFile(SILENCE.replace("300", "86400"));
+        publishAtTheSite();
+        for (int outage = 0; outage < 2; outage++) {
+            tracker.pass(ofHours(10));
+            tracker.passWithoutEdges(ofSeconds(16));
+            tracker.failOver();
+        }
+
+        assertComesAfter(ofHours(4).toSeconds(), "vans/silent");
+    }
+
+    @Test
+    void shouldTakeAFixThatIsRepeatedForHoursAsASignOfLife() throws Exception {
+        Publication.Builder resting = tracker.fix(13.4, 52.5);
+        tracker.pass(ofHours(2));
+        for (int round = 0; round < 2; round++) {
+            tracker.publish("phone/1", resting);
+            assertThat(tracker.eventTopics()).isEqualTo(round == 0 ? List.of() : List.of("vans/resumed"));
+            assertComesAfter(300, "vans/silent");
+        }
+    }
+
+    @Test
+    void shouldReportADeadDeviceUnderANewOrRenamedRule() throws Exception {
+        tracker.useFile("silence: {}");
+        publishAtTheSite();
+        tracker.publish("van/replayed", history(0));
+        tracker.publish("meter/1", tracker.message("meters/1", ""));
+        tracker.pass(ofHours(1));
+        tracker.publish("van/7", tracker.message("other", ""));
+        tracker.publish("meter/1", tracker.message("fleet/status", "offline"), WillHeader.create());
+
+        for (String name : List.of("vans", "renamed")) {
+            tracker.useFile(SILENCE.replace("vans", name));
+            tracker.pass(ofSeconds(1));
+
+            assertThat(tracker.events()).singleElement().satisfies(event -> assertThat(
+                            payload(event).toString().replace('"', '\''))
+                    .isEqualTo("{'event':'silent','entity':'van/7','rule':'" + name + "','time':'2026-05-04T10:05:00Z',"
+                            + "'since':'2026-05-04T10:00:00Z','location':[13.4,52.5]}"));
+        }
+    }
+
+    @Test
+    void shouldCountTheMessagesThatAWiderTopicFilterNowMatches() throws Exception {
+        publishAtTheSite();
+        tracker.pass(ofSeconds(200));
+        tracker.publish("van/7", tracker.message("other", ""));
+        tracker.useFile(SILENCE.replace("fleet/#", "#"));
+
         assertComesAfter(300, "vans/silent");
+    }
+
+    @Test
+    void shouldNotRepeatASilenceAfterTheTrackerHasRunWithoutAFile() throws Exception {
+        publishAtTheSite();
+        assertComesAfter(300, "vans/silent");
+        tracker.useNoFile();
+        tracker.pass(ofSeconds(5));
+        tracker.useFile(SILENCE);
+
+        assertNothingComes();
+    }
+
+    @Test
+    void shouldNotReportDwellAtASiteThatHasMovedAway() throws Exception {
+        tracker.useFile(DWELL);
+        publishAtTheSite();
+        tracker.passWithBacklog(ofSeconds(700));
+        tracker.addSite("site/12", "POINT (13.45 52.5)");
+        tracker.publish("van/7", tracker.message("fleet/door", "open"));
+
+        assertNothingComes();
+    }
+
+    @Test
+    void shouldCountTheDwellFromTheCreationOfASiteAroundAParkedVan() throws Exception {
+        tracker.useFile(DWELL);
+        tracker.publish("van/7", tracker.fix(14, 52.5));
+        tracker.pass(ofHours(1));
+        tracker.addSite("site/13", "POINT (14 52.5)");
+        tracker.pass(ofSeconds(1));
+        tracker.pass(ofSeconds(100));
+        tracker.publish("van/7", tracker.fix(14, 52.5));
+
+        assertComesAfter(500, "sites/dwell/site/13");
+    }
+
+    @Test
+    void shouldReportDwellForASleepingVanAroundWhichASiteIsCreated() throws Exception {
+        tracker.useFile(DWELL);
+        tracker.publish("van/7", tracker.fix(14, 52.5));
+        tracker.pass(ofHours(1));
+        tracker.addSite("site/13", "POINT (14 52.5)");
+        tracker.pass(ofSeconds(1));
+
+        assertComesAfter(600, "sites/dwell/site/13");
     }
 
     @Test
@@ -169,13 +281,15 @@ class TimersTest {
     }
 
     @Test
-    void shouldNeitherStartNorEndASilenceByHistory() throws Exception {
+    void shouldNeitherStartNorPostponeNorEndASilenceByAReplay() throws Exception {
         tracker.publish("van/7", history(0));
         assertNothingComes();
 
         publishAtTheSite();
-        assertComesAfter(300, "vans/silent");
+        tracker.pass(ofSeconds(100));
         tracker.publish("van/7", history(1));
+        assertComesAfter(200, "vans/silent");
+        tracker.publish("van/7", history(2));
         assertNothingComes();
     }
 
@@ -204,7 +318,7 @@ class TimersTest {
     }
 
     @Test
-    void shouldReportDwellInHistoryOnlyByItsFixes() throws Exception {
+    void shouldReportDwellInAReplayOnlyByItsFixes() throws Exception {
         tracker.useFile(DWELL);
         tracker.publish("van/7", history(0));
         assertNothingComes();

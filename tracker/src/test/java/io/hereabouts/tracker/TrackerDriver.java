@@ -19,6 +19,8 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -65,8 +67,8 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     private TopologyTestDriver driver;
     private TrackerFile file = TrackerFile.NONE;
     private long now = START.toEpochMilli();
-    private Uptime latest = new Uptime(0, now);
-    private Uptime processed = latest;
+    private Uptime latest = Uptime.NONE.plus(0, now);
+    private long processedUntil = now;
 
     TrackerDriver(Path directory) throws Exception {
         this.directory = directory;
@@ -165,14 +167,14 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
 
     /** Advances the time while edges run and the tracker has no backlog. */
     void pass(Duration time) {
-        processed = new Uptime(latest.since(), now + time.toMillis());
+        processedUntil = now + time.toMillis();
         passWithBacklog(time);
     }
 
     /** Advances the time while edges run, but the tracker does not read their publications. */
     void passWithBacklog(Duration time) {
+        latest = latest.plus(now, now + time.toMillis());
         now += time.toMillis();
-        latest = new Uptime(latest.since(), now);
         driver.advanceWallClockTime(time);
     }
 
@@ -180,7 +182,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     void passWithoutEdges(Duration time) {
         now += time.toMillis();
         driver.advanceWallClockTime(time);
-        latest = new Uptime(now, now);
+        latest = latest.plus(now, now);
     }
 
     @Override
@@ -189,8 +191,8 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     @Override
-    public Uptime processedBy(int partition) {
-        return processed;
+    public long processedUntil(int partition) {
+        return processedUntil;
     }
 
     /** Returns a publication that an edge has received just now. */
@@ -209,6 +211,14 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
 
     Publication.Builder fix(double lon, double lat) {
         return message("fleet/gps", "{}").setLocation(new LonLat(lon, lat, 0f, false, null));
+    }
+
+    /** Returns a fix that a replay has written to Kafka, with its event time in milliseconds since 1970. */
+    Publication.Builder replayed(double lon, double lat, long time) {
+        return fix(lon, lat)
+                .setEdge("")
+                .setEventTime(time)
+                .setUserProperties(List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT)));
     }
 
     void publish(String key, Publication.Builder publication, Header... headers) {

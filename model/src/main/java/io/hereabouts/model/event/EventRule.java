@@ -85,11 +85,23 @@ public final class EventRule<F extends EventRule.Watched> {
         return rule.result;
     }
 
+    /**
+     * Returns whether a location outside a geofence is so near that a visit continues. The tolerance is the geofence's
+     * hysteresis, or the accuracy of the location if that is larger.
+     *
+     * @param accuracy in meters; 0 if it is unknown
+     * @throws TooComplexException if the test exceeds the budget
+     */
+    public static boolean isWithinTolerance(Watched fence, Location location, double accuracy, WorkBudget budget) {
+        Area area = fence.area();
+        double tolerance = Math.max(fence.detection().hysteresis(), accuracy);
+        return area != null && tolerance > 0 && area.isNear(location, tolerance, budget);
+    }
+
     private void stayOrExit(Visit<F> visit, long elapsed) {
         Area area = visit.fence().area();
         boolean covered = area != null && area.covers(fix.location(), budget);
-        double tolerance = Math.max(visit.fence().detection().hysteresis(), fix.accuracy());
-        if (covered || (area != null && tolerance > 0 && area.isNear(fix.location(), tolerance, budget))) {
+        if (covered || isWithinTolerance(visit.fence(), fix.location(), fix.accuracy(), budget)) {
             stay(visit, elapsed, covered);
         } else {
             report(visit.fence(), Event.EXIT, false);

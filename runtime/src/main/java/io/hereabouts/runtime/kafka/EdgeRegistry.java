@@ -3,6 +3,8 @@ package io.hereabouts.runtime.kafka;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
+import io.hereabouts.schemas.avro.UptimeCheckpoint;
+import io.hereabouts.schemas.avro.UptimePeriod;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -54,15 +56,19 @@ public final class EdgeRegistry {
      */
     public record Removal(RemovalPhase phase, String host, long offset, long appendedAt) {}
 
+    private static final String UPTIME_KEY = "u|";
+
     private final Map<EdgeId, Lease> leases = new HashMap<>();
     private final Map<EdgeId, Removal> removals = new HashMap<>();
+    private List<UptimePeriod> uptime = List.of();
     private long end;
     private long now;
 
     /**
      * Applies the next record of the Kafka topic {@code edges}.
      *
-     * @return the event that the record represents; empty if the record is a probe (a test write) or cannot be decoded
+     * @return the event that the record represents; empty if the record is a probe (a test write) or a checkpoint of
+     *     the uptime, or cannot be decoded
      */
     public Optional<EdgeEvent> read(long offset, long appendedAt, byte[] key, byte @Nullable [] value) {
         end = offset + 1;
@@ -72,6 +78,12 @@ public final class EdgeRegistry {
         }
         String text = new String(key, StandardCharsets.UTF_8);
         try {
+            if (text.equals(UPTIME_KEY)) {
+                uptime = value == null
+                        ? List.of()
+                        : Framing.decode(value, UptimeCheckpoint.class).getPeriods();
+                return Optional.empty();
+            }
             if (text.startsWith("?|")) {
                 return Optional.of(new EdgeEvent(EdgeId.of(text.substring(2)), EdgeEvent.Kind.PING));
             }
@@ -120,6 +132,7 @@ public final class EdgeRegistry {
     void clear() {
         leases.clear();
         removals.clear();
+        uptime = List.of();
         end = 0;
         now = 0;
     }
@@ -127,6 +140,16 @@ public final class EdgeRegistry {
     /** Returns the offset after the last record that was applied. */
     public long end() {
         return end;
+    }
+
+    /** Returns the key under which trackers write an {@link UptimeCheckpoint}. */
+    public static byte[] uptimeKey() {
+        return UPTIME_KEY.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns the periods of the last {@link UptimeCheckpoint}, in ascending order; empty if there is none. */
+    public List<UptimePeriod> uptime() {
+        return uptime;
     }
 
     /** Returns a snapshot of the leases of all edges. */

@@ -1,0 +1,171 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.schemas.avro.LiveTopic;
+import io.hereabouts.schemas.avro.SilenceTimer;
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.tracker.TrackerFile.SilenceRule;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ListIterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timers of one entity for the silence rules, and the topic names on which the entity has published live. The topic
+ * names let a rule that is added or changed later watch an entity that will never publish again. An instance is a
+ * working copy that belongs to an {@link EntityTrack}. Times are epoch milliseconds. Not thread-safe.
+ */
+final class SilenceTimers {
+
+    private static final int MAX_TOPICS = 8;
+
+    /** Receives the events that the timers cause. */
+    interface Listener {
+        /**
+         * Reports that the entity has become silent, or has resumed.
+         *
+         * @param event {@link TrackerEvent#SILENT} or {@link TrackerEvent#RESUMED}
+         * @param since the time of the entity's last publication before its silence
+         */
+        void onEvent(String event, String rule, long since, long time);
+    }
+
+    private final Rules rules;
+    private final Listener listener;
+    private final List<LiveTopic> topics = new ArrayList<>();
+    private final List<SilenceTimer> timers = new ArrayList<>();
+    private boolean changed;
+
+    /**
+     * Creates a working copy of the stored timers, without those that the current rules no longer define.
+     *
+     * @param stored the stored state, or null for a new entity
+     */
+    SilenceTimers(@Nullable TrackedEntity stored, Rules rules, Listener listener) {
+        this.rules = rules;
+        this.listener = listener;
+        if (stored != null) {
+            topics.addAll(stored.getLiveTopics() != null ? stored.getLiveTopics() : topicsOfPayloads(stored));
+            timers.addAll(stored.getSilenceTimers());
+            changed = rules.hasFile() && timers.removeIf(this::hasNoRule);
+        }
+    }
+
+    /** Returns an estimate of the live topic names for a record of version 2.0.0, which did not store them. */
+    private static List<LiveTopic> topicsOfPayloads(TrackedEntity stored) {
+        return stored.getPayloads().stream()
+                .map(payload -> new LiveTopic(payload.getTopic(), stored.getLastHeard()))
+                .toList();
+    }
+
+    private boolean hasNoRule(SilenceTimer timer) {
+        SilenceRule rule = rules.silenceRule(timer.getRule());
+        return rule == null || !rule.topic().matches(timer.getTopic());
+    }
+
+    /** Returns whether the entity has ever published live. */
+    boolean isEntityLive() {
+        return !topics.isEmpty();
+    }
+
+    /** Records a live publication, and restarts the timer of each rule that matches its topic name. */
+    void onLivePublication(String topic, long appendedAt) {
+        if (!topics.removeIf(known -> known.getTopic().equals(topic)) && topics.size() == MAX_TOPICS) {
+            topics.remove(0);
+        }
+        LiveTopic heard = new LiveTopic(topic, appendedAt);
+        topics.add(heard);
+        for (SilenceRule rule : rules.file().silenceRules()) {
+            if (rule.topic().matches(topic)) {
+                restart(rule, heard);
+            }
+        }
+    }
+
+    /** Starts or postpones the timer of each rule that matches an earlier publication which it has not yet counted. */
+    void reconcile() {
+        for (SilenceRule rule : rules.file().silenceRules()) {
+            for (LiveTopic heard : topics) {
+                int index = indexOf(rule);
+                if ((index < 0 || heard.getLastHeard() > timers.get(index).getLastHeard())
+                        && rule.topic().matches(heard.getTopic())) {
+                    restart(rule, heard);
+                }
+            }
+        }
+    }
+
+    private void restart(SilenceRule rule, LiveTopic heard) {
+        int index = indexOf(rule);
+        SilenceTimer after = new SilenceTimer(rule.name(), heard.getLastHeard(), heard.getTopic(), /* silent= */ false);
+        changed = true;
+        if (index < 0) {
+            timers.add(after);
+            return;
+        }
+        SilenceTimer before = timers.set(index, after);
+        if (before.getSilent()) {
+            listener.onEvent(TrackerEvent.RESUMED, rule.name(), before.getLastHeard(), heard.getLastHeard());
+        }
+    }
+
+    private int indexOf(SilenceRule rule) {
+        for (int index = 0; index < timers.size(); index++) {
+            if (timers.get(index).getRule().equals(rule.name())) {
+                return index;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Reports a {@code silent} event for each timer that has elapsed by the end of the uptime. The caller must already
+     * have applied all publications up to that time.
+     */
+    void fire(Uptime uptime) {
+        for (ListIterator<SilenceTimer> all = timers.listIterator(); all.hasNext(); ) {
+            SilenceTimer timer = all.next();
+            long due = due(timer, uptime);
+            if (due <= uptime.until()) {
+                listener.onEvent(TrackerEvent.SILENT, timer.getRule(), timer.getLastHeard(), due);
+                all.set(new SilenceTimer(timer.getRule(), timer.getLastHeard(), timer.getTopic(), /* silent= */ true));
+                changed = true;
+            }
+        }
+    }
+
+    /** Returns when the next timer is due; {@link EntityTrack#NEVER} if none is running. */
+    long nextDue(Uptime uptime) {
+        long next = EntityTrack.NEVER;
+        for (SilenceTimer timer : timers) {
+            next = Math.min(next, due(timer, uptime));
+        }
+        return next;
+    }
+
+    private long due(SilenceTimer timer, Uptime uptime) {
+        SilenceRule rule = rules.silenceRule(timer.getRule());
+        return rule == null || timer.getSilent()
+                ? EntityTrack.NEVER
+                : uptime.due(timer.getLastHeard(), rule.afterMillis());
+    }
+
+    /** Returns the names of the rules according to which the entity is silent. */
+    List<String> silentRules() {
+        return timers.stream()
+                .filter(SilenceTimer::getSilent)
+                .map(SilenceTimer::getRule)
+                .toList();
+    }
+
+    boolean hasChanged() {
+        return changed;
+    }
+
+    List<SilenceTimer> timers() {
+        return timers;
+    }
+
+    List<LiveTopic> liveTopics() {
+        return topics;
+    }
+}

@@ -1,0 +1,335 @@
+package io.hereabouts.tracker;
+
+import static io.hereabouts.tracker.TrackerDriver.payload;
+import static java.time.Duration.ofSeconds;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.Publication;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Mixes live fixes, late fixes, replays, changes of sites and rules, backlogs, outages and failovers, as a seed
+ * determines. At each quiet moment, the latest state is compared with plain arithmetic. All vans and sites are on the
+ * equator, so a place is a number of meters east of longitude 0.
+ */
+class TrackerSimulationTest {
+
+    private static final int STEPS = 1_200;
+    private static final int ROAD_METERS = 1_000;
+    private static final double METERS_PER_DEGREE = 111_319.49;
+    private static final double HYSTERESIS = 20;
+
+    /** The difference that is allowed between the tracker's distances and those of this test, in meters. */
+    private static final double ROUNDING = 1;
+
+    private static final long DAY = Duration.ofDays(1).toMillis();
+    private static final long FIRST_REPLAYED_DAY =
+            Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
+
+    private record Position(double meters, long time, String topic) {}
+
+    private record Rule(int distance, boolean matchesAllTopics) {
+        boolean matches(String topic) {
+            return matchesAllTopics || topic.startsWith("fleet/");
+        }
+    }
+
+    /** The facts about a van that the test knows without asking the tracker. */
+    private static final class Van {
+        final String id;
+        final List<List<Position>> replays = new ArrayList<>();
+
+        @Nullable
+        Position live;
+
+        @Nullable
+        Position replayed;
+
+        /** The uptime in seconds at the van's last live message on the silence rule's topic filter; -1 before. */
+        long heardAt = -1;
+
+        Van(String id) {
+            this.id = id;
+        }
+    }
+
+    private final List<Van> vans =
+            IntStream.range(0, 8).mapToObj(i -> new Van("van/" + i)).toList();
+    private final Map<String, Double> sites = new TreeMap<>();
+    private final Map<String, Rule> collections = new TreeMap<>();
+
+    /** The visits whose enter event was the last event, each as trip, entity, collection and geofence. */
+    private final Set<List<String>> openVisits = new HashSet<>();
+
+    private final Map<String, Integer> eventCounts = new HashMap<>();
+    private TrackerDriver tracker;
+    private final Random random = new Random();
+    private String silenceRule = "quiet-0";
+    private int silenceSeconds = 600;
+    private long uptimeSeconds;
+    private long lastOutageAt;
+
+    static LongStream seeds() {
+        return LongStream.of(1, 2, 3, Long.getLong("hereabouts.tracker.seed", new Random().nextLong()));
+    }
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        tracker = new TrackerDriver(directory);
+        collections.put("a", new Rule(100, /* matchesAllTopics= */ false));
+        applyRules();
+    }
+
+    @AfterEach
+    void stop() {
+        tracker.close();
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldListAVanInsideExactlyWhereItsLastFixIsAndAlternateEnterAndExit(long seed) throws Exception {
+        System.out.println("TrackerSimulationTest: seed " + seed);
+        random.setSeed(seed);
+        for (int step = 0; step < STEPS; step++) {
+            act(vans.get(random.nextInt(vans.size())));
+            checkEvents();
+            if (random.nextInt(8) == 0) {
+                checkQuietMoment();
+            }
+        }
+        assertThat(eventCounts)
+                .containsKeys(
+                        "enter",
+                        "exit",
+                        "enter changed",
+                        "exit changed",
+                        "exit removed",
+                        "replayed enter",
+                        "replayed exit",
+                        "silent",
+                        "resumed");
+    }
+
+    private void act(Van van) throws Exception {
+        int action = random.nextInt(100);
+        if (action < 40) {
+            // Some vans are never live, and so show their replayed position throughout.
+            if (vans.indexOf(van) % 4 != 3) {
+                publishLive(van);
+            }
+        } else if (action < 48) {
+            replay(van);
+        } else if (action < 63) {
+            changeSite();
+        } else if (action < 70) {
+            changeRules();
+        } else if (action < 90) {
+            pass(1 + random.nextInt(200));
+        } else if (action < 95) {
+            int seconds = 1 + random.nextInt(200);
+            uptimeSeconds += seconds;
+            tracker.passWithBacklog(ofSeconds(seconds));
+        } else if (action < 99) {
+            tracker.passWithoutEdges(ofSeconds(16 + random.nextInt(3_000)));
+            lastOutageAt = uptimeSeconds;
+        } else {
+            tracker.readStateRecords();
+            tracker.failOver();
+        }
+    }
+
+    private void pass(int seconds) {
+        uptimeSeconds += seconds;
+        tracker.pass(ofSeconds(seconds));
+    }
+
+    private void publishLive(Van van) {
+        String topic = random.nextInt(5) == 0 ? "other/gps" : "fleet/gps";
+        long time = tracker.now() - (random.nextInt(4) == 0 ? random.nextLong(DAY / (1 + random.nextInt(500))) : 0);
+        Position position =
+                van.live != null && random.nextInt(8) == 0 ? van.live : new Position(somewhere(), time, topic);
+        tracker.publish(
+                van.id,
+                tracker.fix(position.meters / METERS_PER_DEGREE, 0)
+                        .setTopic(position.topic)
+                        .setEventTime(position.time));
+        if (van.live == null || position.time >= van.live.time) {
+            van.live = position;
+        }
+        if (position.topic.startsWith("fleet/")) {
+            van.heardAt = uptimeSeconds;
+        }
+    }
+
+    /** Replays the van's next day, a day before all others, or a day that was replayed already. */
+    private void replay(Van van) {
+        int kind = random.nextInt(4);
+        if (kind == 0 && !van.replays.isEmpty()) {
+            van.replays.get(random.nextInt(van.replays.size())).forEach(position -> publishReplayed(van, position));
+            return;
+        }
+        boolean isEarlier = kind == 1;
+        long time = FIRST_REPLAYED_DAY + (isEarlier ? -DAY : DAY) * (van.replays.size() + 1);
+        List<Position> day = new ArrayList<>();
+        for (int fix = random.nextInt(4); fix >= 0; fix--) {
+            time += 60_000;
+            // An earlier day is a trip of its own. It ends far from all sites, so that the next such day can follow.
+            day.add(new Position(isEarlier && fix == 0 ? -5_000 : somewhere(), time, "fleet/gps"));
+        }
+        van.replays.add(day);
+        day.forEach(position -> publishReplayed(van, position));
+    }
+
+    private void publishReplayed(Van van, Position position) {
+        tracker.publish(van.id, tracker.replayed(position.meters / METERS_PER_DEGREE, 0, position.time));
+        if (van.replayed == null || position.time > van.replayed.time) {
+            van.replayed = position;
+        }
+    }
+
+    private double somewhere() {
+        return random.nextDouble(ROAD_METERS);
+    }
+
+    private void changeSite() throws Exception {
+        String id = "site/" + random.nextInt(6);
+        if (sites.containsKey(id) && random.nextInt(3) == 0) {
+            sites.remove(id);
+            tracker.change(ChangeSet.delete(List.of(EntityId.of(id))));
+        } else {
+            double meters = somewhere();
+            sites.put(id, meters);
+            tracker.addSite(id, "POINT (" + meters / METERS_PER_DEGREE + " 0)");
+        }
+    }
+
+    private void changeRules() throws Exception {
+        String name = List.of("a", "b", "c").get(random.nextInt(3));
+        int kind = random.nextInt(5);
+        if (kind == 0) {
+            collections.remove(name);
+        } else if (kind == 1) {
+            silenceRule = "quiet-" + tracker.now() + "-" + random.nextInt(1_000_000);
+            silenceSeconds = 100 + random.nextInt(1_000);
+        } else {
+            collections.put(name, new Rule(10 + random.nextInt(200), random.nextInt(3) == 0));
+        }
+        applyRules();
+    }
+
+    private void applyRules() throws Exception {
+        StringBuilder yaml = new StringBuilder("collections: {");
+        collections.forEach((name, rule) -> yaml.append(
+                "%s: {geofences: {stages: [{categories: [site]}]}, distance: %d, topic: '%s', detect: 'enter,exit,dwell', dwell: 300},"
+                        .formatted(name, rule.distance, rule.matchesAllTopics ? "#" : "fleet/#")));
+        tracker.useFile(
+                yaml + "}\nsilence: {%s: {topic: 'fleet/#', after: %d}}".formatted(silenceRule, silenceSeconds));
+    }
+
+    private void checkEvents() throws Exception {
+        for (Publication publication : tracker.events()) {
+            JsonNode event = payload(publication);
+            String name = event.get("event").asText();
+            boolean isReplayed = event.path("replayed").asBoolean();
+            eventCounts.merge(
+                    ((isReplayed ? "replayed " : "") + name + " "
+                                    + event.path("reason").asText())
+                            .strip(),
+                    1,
+                    Integer::sum);
+            String trip =
+                    !isReplayed ? "live" : publication.getEventTime() < FIRST_REPLAYED_DAY ? "earlier" : "replayed";
+            List<String> visit = List.of(
+                    trip,
+                    event.get("entity").asText(),
+                    event.path(event.has("rule") ? "rule" : "collection").asText(),
+                    event.path("geofence").asText());
+            boolean isInOrder =
+                    switch (name) {
+                        case "enter", "silent" -> openVisits.add(visit);
+                        case "exit", "resumed" -> openVisits.remove(visit);
+                        default -> openVisits.contains(visit);
+                    };
+            assertThat(isInOrder).as("%s is in order", event).isTrue();
+            assertThat(Instant.parse(event.get("time").asText()))
+                    .isAfterOrEqualTo(event.get("since").asText());
+        }
+    }
+
+    private void checkQuietMoment() throws Exception {
+        pass(1);
+        Map<String, EntityState> states = tracker.states();
+        uptimeSeconds++;
+        checkEvents();
+        for (Van van : vans) {
+            Position last = van.live != null ? van.live : van.replayed;
+            if (last != null) {
+                EntityState state = requireNonNull(states.get(van.id));
+                assertThat(state.getFix().getLon()).isEqualTo(last.meters / METERS_PER_DEGREE);
+                checkGeofences(van, last, state);
+                checkSilence(van, state);
+            }
+        }
+    }
+
+    private void checkGeofences(Van van, Position last, EntityState state) {
+        List<List<String>> listed = state.getGeofences().stream()
+                .map(each -> List.of(each.getCollection(), each.getGeofence()))
+                .toList();
+        List<List<String>> required = new ArrayList<>();
+        List<List<String>> allowed = new ArrayList<>();
+        collections.forEach((name, rule) -> sites.forEach((site, meters) -> {
+            double outside = Math.abs(meters - last.meters) - rule.distance;
+            if (outside < -ROUNDING && rule.matches(last.topic)) {
+                required.add(List.of(name, site));
+            }
+            if (outside < HYSTERESIS + ROUNDING) {
+                allowed.add(List.of(name, site));
+            }
+        }));
+        assertThat(listed.containsAll(required) && allowed.containsAll(listed))
+                .as(
+                        "%s at %s is listed in %s, expected at least %s and at most %s",
+                        van.id, last, listed, required, allowed)
+                .isTrue();
+        String trip = van.live != null ? "live" : last.time < FIRST_REPLAYED_DAY ? "earlier" : "replayed";
+        assertThat(openVisits.stream()
+                        .filter(visit -> visit.subList(0, 2).equals(List.of(trip, van.id))
+                                && !visit.get(3).isEmpty())
+                        .map(visit -> visit.subList(2, 4)))
+                .as("the visits that the events of %s have left open", van.id)
+                .containsExactlyInAnyOrderElementsOf(listed);
+    }
+
+    private void checkSilence(Van van, EntityState state) {
+        long quiet = van.heardAt < 0 ? 0 : uptimeSeconds - van.heardAt;
+        if (quiet < silenceSeconds) {
+            assertThat(state.getSilent()).as("%s after %d s", van.id, quiet).isEmpty();
+        } else if (uptimeSeconds - lastOutageAt >= 120) {
+            assertThat(state.getSilent()).as("%s after %d s", van.id, quiet).containsExactly(silenceRule);
+        }
+    }
+}
