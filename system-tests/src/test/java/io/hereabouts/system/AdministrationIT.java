@@ -283,6 +283,16 @@ class AdministrationIT {
         assertThat(confined.received().element().getUserProperties().asList())
                 .map(property -> property.getName().toString())
                 .containsExactlyInAnyOrder("entity", "detect", "event-time", "publication-id");
+
+        for (String at : List.of("POINT (0.005 0.005)", "POINT (1 1)")) {
+            car.publish("cars/2", AT_LEAST_ONCE, at, "entity", "car/2", "location", at, "replayed", "true");
+        }
+
+        await().until(() -> confined.payloads().size() == 2);
+        assertThat(confined.payloads().get(1)).endsWith(",\"replayed\":true}");
+        assertThat(List.copyOf(confined.received()).get(1).getUserProperties().asList())
+                .map(property -> property.getName().toString())
+                .contains("replayed");
     }
 
     @Test

@@ -301,6 +301,8 @@ class FieldEdgeIT {
                 new UserProperty("geofence", IN_PARIS),
                 new UserProperty("event-time", "2024-03-01T12:00:00Z"),
                 new UserProperty("event-time", "1999-03-01T12:00:00Z"),
+                new UserProperty("replayed", "true"),
+                new UserProperty("replayed", "false"),
                 new UserProperty("detect", "enter depot"),
                 new UserProperty("line", "M41"));
 
@@ -311,6 +313,7 @@ class FieldEdgeIT {
                 .map(each -> each.getName() + "=" + each.getValue())
                 .containsExactly(
                         "event-time=2024-03-01T12:00:00Z",
+                        "replayed=true",
                         "line=M41",
                         "entity=pirate/1",
                         "publication-id=" + publicationIds(office).get(0));

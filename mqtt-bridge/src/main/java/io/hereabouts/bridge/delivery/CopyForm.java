@@ -7,10 +7,12 @@ import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Fixes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -73,11 +75,11 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Nam
 
     /**
      * Returns the message without its location, payload and user properties. The new payload is a JSON object with the
-     * first event, the entity and the time, because an MQTT 3 client receives no user properties.
+     * first event, the entity, the time and the mark of a replay, because an MQTT 3 client receives no user properties.
      */
     private Message redact(Message message, UserPropertyNames properties) {
         Publication whole = message.publication();
-        String time = Timestamps.format(Fixes.timeOf(whole));
+        String time = Timestamps.format(Fixes.timeOf(whole, properties));
         ObjectNode payload = JsonNodeFactory.instance.objectNode();
         events.stream()
                 .findFirst()
@@ -86,6 +88,11 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Nam
             payload.put("entity", message.key());
         }
         payload.put("time", time);
+        List<UserProperty> kept = new ArrayList<>(List.of(new UserProperty(properties.eventTime(), time)));
+        if (ReplayedProperty.isIn(whole, properties)) {
+            payload.put("replayed", true);
+            kept.add(ReplayedProperty.mark(properties));
+        }
         Publication copy = new Publication(
                 topicPrefix + whole.getTopic(),
                 /* location= */ null,
@@ -101,7 +108,7 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Nam
                 "application/json",
                 /* responseTopic= */ null,
                 /* correlationData= */ null,
-                List.of(new UserProperty(properties.eventTime(), time)),
+                kept,
                 ByteBuffer.wrap(payload.toString().getBytes(StandardCharsets.UTF_8)));
         return new Message(message.key(), copy, message.hops(), null, message.geofence());
     }

@@ -139,6 +139,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
      */
     public List<Detected> detect(
             String topic, List<Long> handles, Fix fix, boolean isForAll, BiConsumer<String, Runnable> sessions) {
+        Fix tracked = fix.isLive() ? fix : ofReplayedThing(fix);
         List<Detected> detected = new ArrayList<>();
         BiConsumer<Detector, Detector.Offer> detection =
                 (detector, offer) -> sessions.accept(detector.log.client, () -> {
@@ -147,12 +148,27 @@ public final class Events implements SubscriptionTable.DetectionListener {
                     }
                 });
         byFilter.forEachMatching(topic, group -> {
-            group.offer(fix, handles, isForAll, detection);
+            group.offer(tracked, handles, isForAll, detection);
             evictIfFull();
         });
         detected.sort(Comparator.comparing(Detected::event));
         detected.forEach(each -> metrics.event(each.event()));
         return detected;
+    }
+
+    /**
+     * Returns the fix under a name that no entity or publisher can have. A replayed trip thus gets a track of its own,
+     * and does not move the live thing.
+     */
+    private static Fix ofReplayedThing(Fix fix) {
+        return new Fix(
+                "\1" + fix.thing(),
+                fix.location(),
+                fix.accuracy(),
+                fix.time(),
+                fix.arrival(),
+                fix.isLive(),
+                fix.offset());
     }
 
     private void account(long change) {

@@ -95,9 +95,28 @@ class EventsTest {
     @Test
     void shouldIgnoreAReplayThatGoesBackByYears() {
         fence("a", 0, 100, "enter,exit");
-        assertThat(fix(0, 0)).containsExactly("enter a");
-        assertThat(detect(new Fix("bus", at(200, 0), 0, millis(-2 * YEAR), millis(10), /* isLive= */ false, 1)))
-                .isEmpty();
+        assertThat(replayed(0, 0)).containsExactly("enter a");
+        assertThat(replayed(200, -2 * YEAR)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-2 * YEAR, -3_600, 5})
+    void shouldFollowAReplayedTripApartFromTheLiveVehicle(long start) {
+        fence("depot", 0, 100, "enter,exit");
+        fence("customer", 3_000, 100, "enter,exit,dwell", "dwell", "60");
+        assertThat(fix(0, 0)).containsExactly("enter depot");
+
+        assertThat(replayed(3_000, start)).containsExactly("enter customer");
+        assertThat(replayed(3_000, start + 60)).containsExactly("dwell customer");
+        assertThat(fix(0, 10)).isEmpty();
+        assertThat(replayed(5_000, start + 70)).containsExactly("exit customer");
+        assertThat(replayed(3_000, start)).as("the same trip again").isEmpty();
+
+        assertThat(fix(200, 20)).containsExactly("exit depot");
+    }
+
+    private List<String> replayed(double east, long second) {
+        return detect(new Fix("bus", at(east, 0), 0, millis(second), millis(10), /* isLive= */ false, offset++));
     }
 
     @Test

@@ -34,9 +34,9 @@ public final class EventTimeProperty {
         Long time = at != null && at.getShown() ? at.getTime() : null;
         // An empty edge means a replay or a source, unless the publisher is empty too. That is the case for an ordinary
         // message that a field edge has received from its uplink.
-        boolean isReplayed =
+        boolean isFromRecords =
                 publication.getEdge().isEmpty() && !publication.getPublisher().isEmpty();
-        if ((time == null && !isReplayed) || isSent(publication, names)) {
+        if ((time == null && !isFromRecords) || isSent(publication, names)) {
             return null;
         }
         return Timestamps.format(time == null ? publication.getEventTime() : time);

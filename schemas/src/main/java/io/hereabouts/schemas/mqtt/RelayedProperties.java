@@ -39,6 +39,8 @@ final class RelayedProperties {
                 isGenuine = seen.add(name) && value.equals(publication.getGeofence());
             } else if (name.equals(names.eventTime())) {
                 isGenuine = seen.add(name) && Timestamps.parse(value).isPresent();
+            } else if (name.equals(names.replayed())) {
+                isGenuine = seen.add(name) && ReplayedProperty.isValid(value);
             } else if (names.reserved().contains(name)) {
                 isGenuine = fromUplink && name.equals(names.kafkaTopic());
             } else {

@@ -18,6 +18,11 @@ public final class ReplayedProperty {
         return new UserProperty(names.replayed(), TRUE);
     }
 
+    /** Returns whether a publisher may send this value, which is the case for {@code true} and {@code false}. */
+    public static boolean isValid(String value) {
+        return value.equals(TRUE) || value.equals("false");
+    }
+
     /** Returns whether a publication is marked as replayed. */
     public static boolean isIn(Publication publication, UserPropertyNames names) {
         for (UserProperty property : publication.getUserProperties()) {

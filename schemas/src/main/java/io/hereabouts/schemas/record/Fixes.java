@@ -5,6 +5,7 @@ import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import org.jspecify.annotations.Nullable;
@@ -33,27 +34,27 @@ public final class Fixes {
         if (at == null) {
             return null;
         }
+        long time = timeOf(publication, names);
         boolean cameOverMqtt = !publication.getEdge().isEmpty();
         return new Fix(
                 thing,
                 new Location(at.getLon(), at.getLat()),
                 at.getAccuracy(),
-                timeOf(publication),
-                cameOverMqtt ? arrivalOverMqtt(publication, appendedAt) : appendedAt,
+                time,
+                cameOverMqtt ? arrivalOverMqtt(publication, time, appendedAt) : appendedAt,
                 !ReplayedProperty.isIn(publication, names),
                 offset);
     }
 
-    private static long arrivalOverMqtt(Publication publication, long appendedAt) {
-        long time = timeOf(publication);
+    private static long arrivalOverMqtt(Publication publication, long time, long appendedAt) {
         long receivedAt = Math.min(publication.getEventTime(), appendedAt);
         boolean isEdgeBehind = FixOrder.isAhead(time, receivedAt) && !FixOrder.isAhead(time, appendedAt);
         return isEdgeBehind ? appendedAt : receivedAt;
     }
 
     /** Returns the time of the publication's location, or else its event time, in milliseconds since 1970. */
-    public static long timeOf(Publication publication) {
+    public static long timeOf(Publication publication, UserPropertyNames names) {
         LonLat at = publication.getLocation();
-        return at == null || at.getTime() == null ? publication.getEventTime() : at.getTime();
+        return at == null || at.getTime() == null ? EventTimeProperty.timeOf(publication, names) : at.getTime();
     }
 }

@@ -26,6 +26,20 @@ class FixesTest {
     }
 
     @Test
+    void shouldDateAReplayedReadingOfAFixedEntityByItsEventTime() {
+        Publication publication = Records.publication(new SplittableRandom(1));
+        publication.put("edge", "east");
+        publication.put("eventTime", NOW);
+        publication.put("location", new LonLat(1.0, 2.0, 3f, false, null));
+        publication.put(
+                "userProperties",
+                List.of(new UserProperty("replayed", "true"), new UserProperty("event-time", "1970-01-01T00:00:05Z")));
+
+        assertThat(Fixes.of("bus", publication, UserPropertyNames.DEFAULT, NOW, 7))
+                .returns(5_000L, Fix::time);
+    }
+
+    @Test
     void shouldTakeAMarkedPublicationAsReplayedAlsoIfItCameOverMqtt() {
         UserPropertyNames names = new UserPropertyNames("x-");
         Publication publication = Records.publication(new SplittableRandom(1));
