@@ -14,6 +14,7 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.micrometer.core.instrument.Counter;
@@ -22,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -63,7 +65,9 @@ final class BatchPublisher implements AutoCloseable {
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
     private final List<Category> located;
+    private final UserPropertyNames names;
     private final String originName;
+    private final boolean isReplayed;
     private final ValueDecoder decoder;
     private final RecordMapper mapper;
     private final Producer<byte[], byte[]> producer;
@@ -84,7 +88,9 @@ final class BatchPublisher implements AutoCloseable {
         this.kafka = Settings.kafka(settings);
         this.topics = Settings.topics(settings);
         this.located = settings.edge().locateEntities().orElse(List.of());
-        this.originName = new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")).kafkaTopic();
+        this.names = new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""));
+        this.originName = names.kafkaTopic();
+        this.isReplayed = config.isReplayed();
         this.decoder = new ValueDecoder(config.registry());
         this.mapper = new RecordMapper(config.mapping());
         this.producer = new KafkaProducer<>(kafka.producer("hereabouts-source-dead-letters"));
@@ -102,15 +108,16 @@ final class BatchPublisher implements AutoCloseable {
     /**
      * Converts and writes all added records, and blocks until Kafka has acknowledged every publication and dead letter.
      *
+     * @param isCatchingUp whether live publications also wait while routers or trackers lag, as replayed ones always do
      * @throws KafkaException if Kafka or the schema registry has failed; the call can then be repeated
      */
-    void flush() throws InterruptedException {
+    void flush(boolean isCatchingUp) throws InterruptedException {
         try {
             while (!unmapped.isEmpty()) {
                 map(unmapped.getFirst());
                 unmapped.removeFirst();
             }
-            writePublications();
+            writePublications(isCatchingUp);
             writeDeadLetters();
         } catch (ConnectorException | SinkFailedException | ExecutionException e) {
             throw new KafkaException(e.getMessage(), e);
@@ -133,9 +140,13 @@ final class BatchPublisher implements AutoCloseable {
                             + " other topics"));
             return;
         }
-        origins.add(own);
+        List<UserProperty> properties = new ArrayList<>(origins);
+        properties.add(own);
+        if (isReplayed || hasReplayedHeader(record)) {
+            properties.add(ReplayedProperty.mark(names));
+        }
         try {
-            good.add(mapper.map(record, decoder.json(record.value()), origins));
+            good.add(mapper.map(record, decoder.json(record.value()), properties));
         } catch (UndecodableException e) {
             bad.add(new Bad(record, DeadLetters.UNDECODABLE, e.getMessage()));
         } catch (BadLineException e) {
@@ -144,6 +155,13 @@ final class BatchPublisher implements AutoCloseable {
             // This exception is a bug in Hereabouts. A retry would fail in the same way and block the partition.
             bad.add(new Bad(record, DeadLetters.UNDECODABLE, e.toString()));
         }
+    }
+
+    /** Returns whether the record has the header that a sink writes for a replayed message. */
+    private boolean hasReplayedHeader(ConsumerRecord<byte[], byte[]> record) {
+        Header header = record.headers().lastHeader(names.replayed());
+        byte[] marked = ReplayedProperty.mark(names).getValue().getBytes(StandardCharsets.UTF_8);
+        return header != null && Arrays.equals(header.value(), marked);
     }
 
     /**
@@ -166,12 +184,15 @@ final class BatchPublisher implements AutoCloseable {
      * writes all of them again with a new producer. The new producer looks up the current generation, so the retry also
      * succeeds if a partition expansion has made the old Kafka topic reject writes.
      */
-    private void writePublications() throws SinkFailedException, InterruptedException {
+    private void writePublications(boolean isCatchingUp) throws SinkFailedException, InterruptedException {
         if (publications == null) {
             publications = openPublicationSink();
         }
         try {
             for (RecordMapper.Mapped each : good) {
+                if (isCatchingUp || ReplayedProperty.isIn(each.publication(), names)) {
+                    publications.awaitCapacity(cause -> {});
+                }
                 if (each.isNoFix()) {
                     publications.sendWithoutFix(each.entity(), each.publication());
                 } else {

@@ -32,6 +32,9 @@ final class Source implements Connector, TopicFollower.Task {
     private static final int SESSION_TIMEOUT_MILLIS = 10_000;
     private static final int MAX_PACED_BATCH = 1_000;
 
+    /** The lag in records from which the source is catching up, and so waits for routers and trackers. */
+    private static final int CATCH_UP_LAG = 10_000;
+
     private final SourceConfig config;
     private final String group;
     private final TopicReader reader;
@@ -91,7 +94,8 @@ final class Source implements Connector, TopicFollower.Task {
             }
             publisher.add(batch);
         }
-        publisher.flush();
+        publisher.flush(
+                ConsumerLag.of(reader.consumer().metrics(), config.topic().name()) > CATCH_UP_LAG);
         batch.forEach(offsets::done);
         batch = List.of();
         offsets.commitIfDue();

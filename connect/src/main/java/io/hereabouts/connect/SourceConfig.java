@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param since the record timestamp at which to start. It is ignored if the group has already started at the same
  *     timestamp. If null, the source continues at the committed offsets, or at the beginning if there are none.
  * @param rate the maximum number of records per second, or 0 for no limit
+ * @param isReplayed whether to mark all publications as replayed history; otherwise they are live
  * @param registry the schema registry for decoding the values, or null if all values are plain JSON
  */
 public record SourceConfig(
@@ -23,6 +24,7 @@ public record SourceConfig(
         Mapping mapping,
         @Nullable Instant since,
         int rate,
+        boolean isReplayed,
         @Nullable RegistryClient registry)
         implements ConnectorConfig {
 

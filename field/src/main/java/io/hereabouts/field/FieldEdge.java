@@ -121,7 +121,15 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                         .isPresent());
         var sink = new JournalSink(thread, journal, space, log, backpressure);
         var publishing = new Publishing(
-                lifecycle, edgeConfig, edgeMetrics, () -> false, backpressure, sink, sink, entity -> true);
+                lifecycle,
+                edgeConfig,
+                edgeMetrics,
+                () -> false,
+                backpressure,
+                () -> CompletableFuture.completedFuture(null),
+                sink,
+                sink,
+                entity -> true);
         space.dispatched(position.offset());
         space.check();
         this.lastStatus = status(Optional.empty());

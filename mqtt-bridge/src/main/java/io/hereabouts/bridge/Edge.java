@@ -30,6 +30,7 @@ import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionTopic;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
+import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
@@ -99,12 +100,16 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var retained = new RetainedPublications(
                 lifecycle, config, loop, metrics, admin, writer, generations, subscriptions, outboxes);
         var security = new Security(lifecycle, config, loop, metrics, subscriptions, generations);
+        ReplayThrottle replays =
+                lifecycle.own(ReplayThrottle.start(config.kafka(), config.clientId("lag"), () -> config.topics()
+                        .at(generations.get().published())));
         var publishing = new Publishing(
                 lifecycle,
                 config,
                 metrics,
                 producers.kafkaDown(),
                 backpressure,
+                replays::acquire,
                 writer,
                 retained.sink(),
                 security::isKnown);

@@ -3,6 +3,7 @@ package io.hereabouts.replay;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The destination of replayed publications, such as Kafka or an edge. Not thread-safe. */
 public interface PublicationSink extends AutoCloseable {
@@ -23,6 +24,14 @@ public interface PublicationSink extends AutoCloseable {
             throws SinkFailedException, InterruptedException {
         send(entity, publication);
     }
+
+    /**
+     * Blocks until one more publication of history may be sent without delaying live publications. A caller that sends
+     * only live publications does not call this method.
+     *
+     * @param onWait receives what the sink is waiting for, such as {@code the edge}, whenever a wait is noticeable
+     */
+    default void awaitCapacity(Consumer<String> onWait) throws SinkFailedException, InterruptedException {}
 
     /** Blocks until every publication that was sent has been acknowledged or rejected. */
     void flush() throws SinkFailedException, InterruptedException;

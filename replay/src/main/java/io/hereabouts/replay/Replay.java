@@ -2,6 +2,7 @@ package io.hereabouts.replay;
 
 import io.hereabouts.replay.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays files as publications. It reads the rows, sorts them by event time, and sends them to a sink at the
- * configured pace. An invalid row is reported, counted and skipped. A replay runs on the calling thread, and stops if
- * that thread is interrupted.
+ * Replays files as publications that are marked with the {@link ReplayedProperty}. It reads the rows, sorts them by
+ * event time, and sends them to a sink at the configured pace. An invalid row is reported, counted and skipped. A
+ * replay runs on the calling thread, and stops if that thread is interrupted.
  */
 public final class Replay {
 
@@ -134,7 +135,9 @@ public final class Replay {
             if (wait > 0) {
                 clock.sleep(wait);
             }
-            Publication publication = r.publication(config.mapping(), PUBLISHER, List.of());
+            sink.awaitCapacity(progress::waiting);
+            Publication publication =
+                    r.publication(config.mapping(), PUBLISHER, List.of(ReplayedProperty.mark(config.names())));
             if (r.isNoFix()) {
                 sink.sendWithoutFix(r.entity(), publication);
             } else {

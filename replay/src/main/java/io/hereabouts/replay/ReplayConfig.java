@@ -1,5 +1,6 @@
 package io.hereabouts.replay;
 
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejects the file to which invalid lines are written (see {@code docs/reference/mappings.md}); null for none
  * @param sortMemory the bytes of memory for sorting, at least 1 MiB; further rows are written to temporary files
  * @param temporary the directory for the temporary files
+ * @param names the names of the user properties, with the prefix that the edges and trackers use
  */
 public record ReplayConfig(
         List<Path> files,
@@ -25,7 +27,8 @@ public record ReplayConfig(
         boolean sorted,
         @Nullable Path rejects,
         long sortMemory,
-        Path temporary) {
+        Path temporary,
+        UserPropertyNames names) {
 
     /** The default memory for sorting, 64 MiB. */
     public static final long DEFAULT_SORT_MEMORY = 64L << 20;
@@ -78,30 +81,35 @@ public record ReplayConfig(
                 false,
                 null,
                 DEFAULT_SORT_MEMORY,
-                Path.of(System.getProperty("java.io.tmpdir", ".")));
+                Path.of(System.getProperty("java.io.tmpdir", ".")),
+                UserPropertyNames.DEFAULT);
     }
 
     public ReplayConfig withPace(Pace value) {
-        return new ReplayConfig(files, mapping, value, window, sorted, rejects, sortMemory, temporary);
+        return new ReplayConfig(files, mapping, value, window, sorted, rejects, sortMemory, temporary, names);
     }
 
     public ReplayConfig withWindow(EventWindow value) {
-        return new ReplayConfig(files, mapping, pace, value, sorted, rejects, sortMemory, temporary);
+        return new ReplayConfig(files, mapping, pace, value, sorted, rejects, sortMemory, temporary, names);
     }
 
     public ReplayConfig withSorted(boolean value) {
-        return new ReplayConfig(files, mapping, pace, window, value, rejects, sortMemory, temporary);
+        return new ReplayConfig(files, mapping, pace, window, value, rejects, sortMemory, temporary, names);
     }
 
     public ReplayConfig withRejects(@Nullable Path value) {
-        return new ReplayConfig(files, mapping, pace, window, sorted, value, sortMemory, temporary);
+        return new ReplayConfig(files, mapping, pace, window, sorted, value, sortMemory, temporary, names);
     }
 
     public ReplayConfig withSortMemory(long bytes) {
-        return new ReplayConfig(files, mapping, pace, window, sorted, rejects, bytes, temporary);
+        return new ReplayConfig(files, mapping, pace, window, sorted, rejects, bytes, temporary, names);
+    }
+
+    public ReplayConfig withNames(UserPropertyNames value) {
+        return new ReplayConfig(files, mapping, pace, window, sorted, rejects, sortMemory, temporary, value);
     }
 
     public ReplayConfig withTemporary(Path directory) {
-        return new ReplayConfig(files, mapping, pace, window, sorted, rejects, sortMemory, directory);
+        return new ReplayConfig(files, mapping, pace, window, sorted, rejects, sortMemory, directory, names);
     }
 }

@@ -26,6 +26,13 @@ public interface ReplayProgress {
     default void sorting(long rows) {}
 
     /**
+     * Reports that the replay has to wait, so that it does not delay live publications.
+     *
+     * @param cause what the replay is waiting for, such as {@code the trackers (lag 5200)}
+     */
+    default void waiting(String cause) {}
+
+    /**
      * Reports that a publication was passed to the sink.
      *
      * @param sent the total number of publications sent so far

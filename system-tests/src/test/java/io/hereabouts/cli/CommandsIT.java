@@ -169,7 +169,7 @@ class CommandsIT {
             for (String command : List.of(
                     "sink --to out -t own/kafka -u alice -P secret --neighborhood " + path("near.json") + " -p "
                             + proxy.port(),
-                    "source --from in --mapping " + path("keyed.json"))) {
+                    "source --from in --replayed --mapping " + path("keyed.json"))) {
                 String[] args = (command + " --create --kafka " + stack.kafkaServers()).split(" ", -1);
                 threads.execute(() -> CommandResult.of(out, out, args));
             }
@@ -191,10 +191,11 @@ class CommandsIT {
                                     "-C",
                                     "-t",
                                     "out",
-                                    "-K=",
+                                    "-f%k=%s %h",
                                     "-c1"))
                             .output())
-                    .isEqualTo("d1={\"n\": 1}");
+                    .startsWith("d1={\"n\": 1} ")
+                    .contains("replayed=true");
         } finally {
             threads.shutdownNow();
         }

@@ -24,6 +24,7 @@ import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Http;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -383,6 +384,22 @@ class ConnectIT {
             publisher.publish("lost/a", AT_LEAST_ONCE, "inside", "entity", "d1");
             assertThat(values("lost", 1)).containsExactly("inside");
         }
+    }
+
+    @Test
+    void shouldMarkOnlyTheRecordsThatASinkHasWrittenAsReplayed() throws Exception {
+        stack.create("mixed", 1, Map.of("retention.ms", "-1"));
+        var marked = record("mixed", 1_000L, "d1", "{}");
+        marked.headers().add("replayed", "true".getBytes(StandardCharsets.UTF_8));
+        stack.produce(List.of(record("mixed", 1_000L, "d1", "{}"), marked));
+        sink("mixed", "--to", "marks", "--create");
+
+        source("mixed", "--from", "mixed");
+
+        assertThat(values("marks", 2)).hasSize(2);
+        assertThat(stack.records("marks"))
+                .map(each -> each.headers().lastHeader("replayed") != null)
+                .containsExactly(false, true);
     }
 
     @Test

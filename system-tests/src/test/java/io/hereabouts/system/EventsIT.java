@@ -4,15 +4,38 @@ import static io.hereabouts.system.FieldStack.QOS_1;
 import static io.hereabouts.system.FieldStack.TIMEOUT;
 import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.field.FieldEdge;
+import io.hereabouts.replay.Mapping;
+import io.hereabouts.replay.PaceClock;
+import io.hereabouts.replay.PublicationSink;
+import io.hereabouts.replay.Replay;
+import io.hereabouts.replay.ReplayConfig;
+import io.hereabouts.replay.ReplayProgress;
+import io.hereabouts.replay.kafka.KafkaPublicationSink;
+import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.Ports;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,6 +43,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests geofence events with real clients, ordinary edges and field edges. The geofence named {@code n} is a circle
@@ -30,10 +55,17 @@ class EventsIT {
 
     private static final long HOUR = 3_600;
 
+    private static final String MAPPING =
+            """
+            {"entity": "bus/7", "topic": "{topic}", "time": {"columns": ["at"], "format": "epoch-millis"},
+             "location": {"lon": "lon", "lat": "lat"}, "payload": {"template": "{at}"}}""";
+
     private FieldStack stack;
+    private Path directory;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
+        this.directory = directory;
         stack = new FieldStack(directory);
     }
 
@@ -100,6 +132,90 @@ class EventsIT {
         assertThat(FieldStack.subscribe(office, "$share/g/filter", "geofence", "CIRCLE (1 0, 100)", "detect", "exit")
                         .toString())
                 .contains("cannot be shared");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kafka", "mqtt"})
+    void shouldDetectTheEventsOfAReplayAndLeaveTheLiveBusWhereItIs(String way) throws Exception {
+        MqttTestClient office = stack.client(stack.kafka.east.port(), "office");
+        subscribe(office, way, 1);
+        subscribe(office, way, 2);
+        MqttTestClient bus = stack.client(stack.kafka.east.port(), "bus");
+        drive(bus, way, 1);
+        assertThat(propertyValues(next(office, "enter 1"), "replayed")).isEmpty();
+
+        replay(way, List.of(way + ",1000,2,0", way + ",2000,3,0"), ReplayProgress.SILENT);
+
+        Mqtt5Publish enter = next(office, "enter 2");
+        assertThat(propertyValues(enter, "replayed")).containsExactly("true");
+        assertThat(propertyValues(enter, "event-time")).containsExactly("1970-01-01T00:00:01Z");
+        next(office, "exit 2");
+        drive(bus, way, 1, 3);
+        next(office, "exit 1");
+    }
+
+    @Test
+    void shouldKeepReplayedMessagesApartFromTheLocationOfTheirClient() throws Exception {
+        int port = stack.kafka.east.port();
+        MqttTestClient here = stack.subscriber(port, "own", "geofence", "CIRCLE (1 0, 100)");
+        MqttTestClient phone = stack.client(port, "phone");
+        phone.publish("hereabouts/location", QOS_1, "POINT (1 0)");
+
+        phone.publish("hereabouts/location", QOS_1, "POINT (2 0)", "replayed", "true");
+        phone.publish("own", QOS_1, "elsewhere", "location", "POINT (3 0)", "replayed", "true");
+        phone.publish("own", QOS_1, "nowhere", "replayed", "true");
+        phone.publish("own", QOS_1, "live", "replayed", "false");
+
+        FieldStack.awaitPayloads(here, "live");
+        assertThat(phone.publishAsync(MqttPackets.message("own", QOS_1, "", "replayed", "yes"))
+                        .join()
+                        .toString())
+                .contains("replayed: expected true or false");
+    }
+
+    @Test
+    void shouldSlowOnlyReplaysDownWhileATrackerLags() throws Exception {
+        List<String> rows =
+                IntStream.range(0, 8_000).mapToObj(i -> "lag," + i + ",1,0").toList();
+        Set<String> causes = ConcurrentHashMap.newKeySet();
+        ReplayProgress progress = new ReplayProgress() {
+            @Override
+            public void waiting(String cause) {
+                causes.add(cause.replaceAll(" \\(.*", ""));
+            }
+        };
+        Map<String, Object> settings = stack.kafka.kafka.consumer("stuck");
+        settings.putAll(Map.of("group.id", stack.kafka.topics.trackerGroup(), "auto.offset.reset", "earliest"));
+        List<CompletableFuture<?>> replays = new ArrayList<>();
+        try (var stuckTracker = new KafkaConsumer<byte[], byte[]>(settings)) {
+            stuckTracker.subscribe(List.of(stack.kafka.topics.publications()));
+            await().atMost(TIMEOUT)
+                    .until(() -> !stuckTracker.poll(Duration.ofMillis(100)).isEmpty());
+
+            for (String way : List.of("kafka", "mqtt")) {
+                replays.add(Background.run(() -> replay(way, rows, progress)));
+            }
+
+            await().atMost(TIMEOUT).until(() -> causes.containsAll(Set.of("the trackers", "the edge")));
+            // Without the throttle, the replay would finish first, because it has begun earlier and is shorter.
+            FieldStack.publish(stack.client(stack.kafka.east.port(), "bus"), "lag", FieldStack.numbered("", 16_000));
+            assertThat(replays).noneMatch(CompletableFuture::isDone);
+        }
+        assertThat(replays).allSatisfy(replay -> assertThat(replay).succeedsWithin(TIMEOUT));
+    }
+
+    /** Replays rows of topic name, time in milliseconds, longitude and latitude, over "kafka" or "mqtt". */
+    private void replay(String way, List<String> rows, ReplayProgress progress) {
+        try (PublicationSink sink = way.equals("kafka")
+                ? KafkaPublicationSink.open(stack.kafka.kafka, stack.kafka.topics)
+                : MqttPublicationSink.open(MqttAddress.parse("127.0.0.1:" + stack.kafka.east.port()), 1_000, TIMEOUT)) {
+            Path file =
+                    Files.writeString(directory.resolve(way + ".csv"), "topic,at,lon,lat\n" + String.join("\n", rows));
+            ReplayConfig config = ReplayConfig.of(List.of(file), Mapping.parse(MAPPING));
+            Replay.run(config, sink, PaceClock.SYSTEM, progress, new SimpleMeterRegistry());
+        } catch (Exception e) {
+            throw new CompletionException(e);
+        }
     }
 
     @Test

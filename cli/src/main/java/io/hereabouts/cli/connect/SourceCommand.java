@@ -54,6 +54,12 @@ public final class SourceCommand extends ConnectorCommand {
     private @Nullable Integer rate;
 
     @Option(
+            names = "--replayed",
+            description = "mark the publications as replayed history, which does not move live vehicles; by default"
+                    + " they are live")
+    private boolean replayed;
+
+    @Option(
             names = "--id",
             paramLabel = "NAME",
             description = "name of the source; sources with the same name share the partitions and the offsets;"
@@ -77,7 +83,7 @@ public final class SourceCommand extends ConnectorCommand {
         if (from != null && from.isAfter(Instant.now())) {
             throw new InputException("--since is " + from + ", expected a time in the past");
         }
-        return new SourceConfig(name("--id", id), input, read, from, rate == null ? 0 : rate, registry());
+        return new SourceConfig(name("--id", id), input, read, from, rate == null ? 0 : rate, replayed, registry());
     }
 
     private Mapping mapping() throws InputException {

@@ -28,6 +28,7 @@ import io.hereabouts.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -118,7 +119,7 @@ public final class ReplayCommand implements Callable<Integer> {
         Thread self = Thread.currentThread();
         ShutdownHook shutdown = ShutdownHook.onSignal(self::interrupt);
         try (PublicationSink sink = sink(config.mapping())) {
-            ReplayReport report = run(config, sink);
+            ReplayReport report = run(config.withNames(names()), sink);
             print(report);
             if (report.sent() == 0 && report.outside() > 0) {
                 spec.commandLine()
@@ -214,6 +215,14 @@ public final class ReplayCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new InputException("--mqtt: " + e.getMessage());
         }
+    }
+
+    /** Returns the names of the user properties. Without {@code --mqtt}, the settings can supply their prefix. */
+    private UserPropertyNames names() throws InputException, InvalidSettingsException {
+        UserPropertyNames given = prefix.names();
+        return mqtt != null || !given.prefix().isEmpty()
+                ? given
+                : new UserPropertyNames(options.load().mqtt().propertyPrefix().orElse(""));
     }
 
     private Mapping mapping() throws InputException {

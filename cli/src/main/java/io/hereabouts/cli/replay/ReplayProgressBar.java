@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarStyle;
 
@@ -19,9 +20,14 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
     private static final int BAD_SHOWN = 20;
     private static final int WARNINGS_SHOWN = 3;
 
+    /** How long the cause of a wait stays on display. A slowed replay alternates between waiting and sending. */
+    private static final long WAIT_SHOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final PrintWriter err;
     private final ProgressBar bar;
     private final Map<String, Integer> printed = new HashMap<>();
+    private long waitShownUntil = System.nanoTime();
+    private String time = "";
 
     ReplayProgressBar(PrintWriter err) {
         this.err = err;
@@ -57,11 +63,20 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
     }
 
     @Override
+    public void waiting(String cause) {
+        waitShownUntil = System.nanoTime() + WAIT_SHOWN_NANOS;
+        bar.setExtraMessage((time.isEmpty() ? "" : time + ", ") + "waiting for " + cause);
+    }
+
+    @Override
     public void sent(long sent, long eventTime) {
         bar.stepTo(sent);
         // After the first 1,000 rows, only every 1,000th row updates the time, because formatting is slow.
         if (sent < 1_000 || sent % 1_000 == 0) {
-            bar.setExtraMessage(Instant.ofEpochMilli(eventTime).toString());
+            time = Instant.ofEpochMilli(eventTime).toString();
+            if (System.nanoTime() - waitShownUntil >= 0) {
+                bar.setExtraMessage(time);
+            }
         }
     }
 

@@ -17,10 +17,11 @@ class ReplayProgressBarTest {
     void shouldPrintLinesWithoutATerminal() {
         try (ReplayProgressBar bar = new ReplayProgressBar(new PrintWriter(err))) {
             bar.sent(7, Instant.parse("2024-03-01T10:00:00Z").toEpochMilli());
+            bar.waiting("the edge");
 
             await().atMost(Duration.ofSeconds(20))
-                    .untilAsserted(
-                            () -> assertThat(err.toString().lines()).contains("replay: 7 rows, 2024-03-01T10:00:00Z"));
+                    .untilAsserted(() -> assertThat(err.toString().lines())
+                            .contains("replay: 7 rows, 2024-03-01T10:00:00Z, waiting for the edge"));
         }
     }
 

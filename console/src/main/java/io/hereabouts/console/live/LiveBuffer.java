@@ -119,8 +119,7 @@ final class LiveBuffer {
      */
     private OptionalLong advance(Key key, long eventTime, Instant arrival) {
         long last = times.getOrDefault(key, 0L);
-        // A subscriber cannot distinguish a replay from a live message. Every message is therefore ordered like a
-        // replay, so that old data never replaces newer data.
+        // Every message is ordered like a replayed one, so that old data never replaces newer data on the map.
         long time = FixOrder.timeOf(eventTime, arrival.toEpochMilli(), /* isLive= */ false, last);
         if (time < last) {
             return OptionalLong.empty();

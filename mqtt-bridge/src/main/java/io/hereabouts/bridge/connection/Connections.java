@@ -272,8 +272,9 @@ public final class Connections {
             location.recordEntity(will.key());
         }
         var geofences = new GeofenceQuota(openQuota(client), config.names());
-        PublishIntake publishes =
-                new InboundPublishes(client, transport, reader, publishing, received, location, geofences, refusals);
+        var publisher = publishing.backpressure().open(client.chargedUser());
+        PublishIntake publishes = new InboundPublishes(
+                client, transport, publisher, reader, publishing, received, location, geofences, refusals);
         if (client.isFieldEdge()) {
             publishes = new UplinkIntake(
                     client, transport, publishes, fieldEdges.orElseThrow(), publishing, security, geofences, refusals);
@@ -281,7 +282,7 @@ public final class Connections {
         }
         transport.accept(
                 sessionPresent,
-                publishing.backpressure().open(client.chargedUser()),
+                publisher,
                 publishes,
                 new InboundSubscriptions(
                         client,

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.packet.ApplicationMessage;
+import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.publish.RefusedException;
@@ -35,10 +36,12 @@ final class InboundPublishes implements PublishIntake {
     private final GeofenceQuota geofences;
     private final Refusals refusals;
     private final Transport transport;
+    private final Backpressure.Publisher publisher;
 
     InboundPublishes(
             Client client,
             Transport transport,
+            Backpressure.Publisher publisher,
             PublicationReader reader,
             Publishing publishing,
             ReceivedPublishes received,
@@ -47,6 +50,7 @@ final class InboundPublishes implements PublishIntake {
             Refusals refusals) {
         this.client = client;
         this.transport = transport;
+        this.publisher = publisher;
         this.reader = reader;
         this.publishing = publishing;
         this.received = received;
@@ -80,7 +84,11 @@ final class InboundPublishes implements PublishIntake {
     private CompletableFuture<Void> publish(int packetId, ApplicationMessage message) throws RefusedException {
         PublicationReader.Authorized authorized = reader.authorize(client, message);
         String key = authorized.key();
-        location.recordEntity(key);
+        if (authorized.isReplayed()) {
+            publisher.pauseUntil(publishing.replayPermit());
+        } else {
+            location.recordEntity(key);
+        }
         publishing.checkAvailable(message.qos());
         Optional<String> geofence = message.properties().first(reader.names().geofence());
         if (geofence.isPresent()) {
@@ -98,7 +106,8 @@ final class InboundPublishes implements PublishIntake {
 
     /**
      * Returns the location for a message that has none of its own: the point of its entity if
-     * {@code edge.locate-entities} applies, or else the client's location, or else null.
+     * {@code edge.locate-entities} applies, or else the client's location, or else null. A replayed message never gets
+     * the client's location.
      *
      * <p>If a device rule has rejected the message's position, the result is null. Otherwise a vehicle would seem to
      * jump to the fallback location whenever it loses its GPS fix.
@@ -108,7 +117,10 @@ final class InboundPublishes implements PublishIntake {
             return null;
         }
         Location ofEntity = publishing.points().of(authorized.key());
-        return ofEntity == null ? location.forMessage(authorized.key()) : new ReportedLocation(ofEntity);
+        if (ofEntity != null) {
+            return new ReportedLocation(ofEntity);
+        }
+        return authorized.isReplayed() ? null : location.forMessage(authorized.key());
     }
 
     private CompletableFuture<Void> write(int packetId, String key, Publication publication) {
@@ -127,6 +139,9 @@ final class InboundPublishes implements PublishIntake {
     }
 
     private CompletableFuture<Void> reportLocation(ApplicationMessage message) throws RefusedException {
+        if (Placement.isReplayed(message.properties(), reader.names())) {
+            return CompletableFuture.completedFuture(null);
+        }
         String report = message.payload().hasRemaining()
                 ? StandardCharsets.UTF_8.decode(message.payload().duplicate()).toString()
                 : message.properties().first(reader.names().location()).orElse("");

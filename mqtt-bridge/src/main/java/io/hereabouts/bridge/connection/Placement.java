@@ -8,6 +8,7 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
 import java.util.OptionalLong;
@@ -56,6 +57,15 @@ record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable 
                     Reason.EVENT_TIME, names.eventTime() + ": expected RFC 3339, such as 2024-03-01T12:00:00Z");
         }
         return time;
+    }
+
+    /** Parses the user property {@code replayed}. Returns false if it is absent. */
+    static boolean isReplayed(UserProperties properties, UserPropertyNames names) throws RefusedException {
+        String text = only(properties, names.replayed(), Reason.REPLAYED);
+        if (text != null && !ReplayedProperty.isValid(text)) {
+            throw new RefusedException(Reason.REPLAYED, names.replayed() + ": expected true or false");
+        }
+        return Boolean.parseBoolean(text);
     }
 
     /** Parses the user property {@code location}. Returns null if it is absent. */

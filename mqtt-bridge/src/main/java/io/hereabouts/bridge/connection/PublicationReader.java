@@ -42,15 +42,21 @@ final class PublicationReader {
      *
      * @param key the message's key in the Kafka topic {@code publications}
      * @param rule the device rule that matches the message; null if none does
+     * @param isReplayed whether the message is marked as replayed history
      */
-    record Authorized(Client client, ApplicationMessage message, String key, PublishRule.@Nullable Match rule) {
+    record Authorized(
+            Client client,
+            ApplicationMessage message,
+            String key,
+            PublishRule.@Nullable Match rule,
+            boolean isReplayed) {
 
         /**
-         * Returns whether the message describes the publishing client and not an entity. A message whose device rule
-         * extracts an entity id never does, even if that id is missing from the message.
+         * Returns whether the message describes the publishing client as it is now, and not an entity or history. A
+         * message whose device rule extracts an entity id never does, even if that id is missing from the message.
          */
         boolean isAboutPublisher() {
-            return !Keys.isEntity(key) && (rule == null || !rule.isAboutEntity());
+            return !isReplayed && !Keys.isEntity(key) && (rule == null || !rule.isAboutEntity());
         }
     }
 
@@ -105,7 +111,7 @@ final class PublicationReader {
                         topic,
                         ofRule == null ? sent : List.of(ofRule.value()),
                         entity -> security.mayPublish(client.acl(), topic, entity));
-        return new Authorized(client, message, key, rule);
+        return new Authorized(client, message, key, rule, Placement.isReplayed(message.properties(), names));
     }
 
     /**

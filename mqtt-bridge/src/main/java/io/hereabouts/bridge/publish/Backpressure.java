@@ -218,11 +218,26 @@ public final class Backpressure {
         /** This publisher's part of {@link #reserved}. */
         private long reservation;
 
+        private boolean isClosed;
         private long unspent;
         private long skipsUsedUntil = Long.MIN_VALUE;
+        private @Nullable CompletableFuture<Void> pause;
 
         private Publisher(String user) {
             this.user = user;
+        }
+
+        /**
+         * Makes the connection's next PUBLISH wait until {@code end} completes. If the connection closes first,
+         * {@code end} is cancelled.
+         */
+        public void pauseUntil(CompletableFuture<Void> end) {
+            synchronized (Backpressure.this) {
+                pause = end;
+                if (isClosed) {
+                    end.cancel(false);
+                }
+            }
         }
 
         /**
@@ -233,6 +248,9 @@ public final class Backpressure {
         public boolean tryAcquire(long bytes) {
             long cost = FIXED_COST + bytes;
             synchronized (Backpressure.this) {
+                if (pause != null && !pause.isDone()) {
+                    return false;
+                }
                 if (cost > unspent) {
                     if (!hasCapacity() && !trySkipQueue(cost)) {
                         return false;
@@ -290,6 +308,17 @@ public final class Backpressure {
                 needed = FIXED_COST + bytes;
                 collected = 0;
                 resume = whenReady;
+                if (pause == null || pause.isDone()) {
+                    enqueue();
+                } else {
+                    release();
+                    var unused = pause.thenRun(this::enqueue);
+                }
+            }
+        }
+
+        private void enqueue() {
+            synchronized (Backpressure.this) {
                 waiting.computeIfAbsent(user, absent -> new ArrayDeque<>()).add(this);
                 release();
             }
@@ -314,6 +343,10 @@ public final class Backpressure {
         public void close() {
             synchronized (Backpressure.this) {
                 resume = null;
+                isClosed = true;
+                if (pause != null) {
+                    pause.cancel(false);
+                }
                 release();
             }
         }

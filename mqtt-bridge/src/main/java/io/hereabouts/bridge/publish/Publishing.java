@@ -69,10 +69,12 @@ public final class Publishing {
     private final PublishRules rules;
     private final EntityPoints points;
     private final Backpressure backpressure;
+    private final Supplier<CompletableFuture<Void>> replayPermits;
 
     /**
      * Creates the entry point for publishing. Blocks while it loads the locations for {@code edge.locate-entities}.
      *
+     * @param replayPermits supplies the results of {@link #replayPermit}
      * @param known tests whether an entity passes {@code edge.strict-entities}
      */
     public Publishing(
@@ -81,6 +83,7 @@ public final class Publishing {
             EdgeMetrics metrics,
             BooleanSupplier kafkaDown,
             Backpressure backpressure,
+            Supplier<CompletableFuture<Void>> replayPermits,
             Sink writer,
             RetainedSink retained,
             Predicate<EntityId> known) {
@@ -88,6 +91,7 @@ public final class Publishing {
         this.metrics = metrics;
         this.kafkaDown = kafkaDown;
         this.backpressure = backpressure;
+        this.replayPermits = replayPermits;
         this.writer = writer;
         this.retained = retained;
         this.rules = new PublishRules(config.names().entity(), known);
@@ -114,6 +118,14 @@ public final class Publishing {
 
     public Backpressure backpressure() {
         return backpressure;
+    }
+
+    /**
+     * Counts one replayed publication. The result completes when its publisher may continue, which takes longer while
+     * routers or trackers lag.
+     */
+    public CompletableFuture<Void> replayPermit() {
+        return replayPermits.get();
     }
 
     public PublishRules rules() {

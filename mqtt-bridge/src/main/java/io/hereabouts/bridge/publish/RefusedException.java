@@ -20,6 +20,7 @@ public final class RefusedException extends Exception {
         LOCATION,
         GEOFENCE,
         EVENT_TIME,
+        REPLAYED,
         TOO_COSTLY,
         NOT_ACTIVE,
         JOURNAL_FULL,
@@ -36,7 +37,7 @@ public final class RefusedException extends Exception {
         /** Returns the reason code for the client. MQTT 5 allows each code in a PUBACK, a PUBREC and a CONNACK. */
         public ReasonCode code() {
             return switch (this) {
-                case SECOND_ENTITY, BAD_ENTITY, UNKNOWN_ENTITY, LOCATION, GEOFENCE, EVENT_TIME, MALFORMED ->
+                case SECOND_ENTITY, BAD_ENTITY, UNKNOWN_ENTITY, LOCATION, GEOFENCE, EVENT_TIME, REPLAYED, MALFORMED ->
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
                 case RETAINED_FULL, KAFKA_DOWN, TOO_COSTLY, NOT_ACTIVE, JOURNAL_FULL -> ReasonCode.QUOTA_EXCEEDED;
                 case DOLLAR_TOPIC, TOPIC_NAME -> ReasonCode.TOPIC_NAME_INVALID;

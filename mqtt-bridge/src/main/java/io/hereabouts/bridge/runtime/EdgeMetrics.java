@@ -80,7 +80,7 @@ public final class EdgeMetrics {
                         + " will_dollar_topic will_buffer_full will_not_authorized bad_credentials"
                         + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug"
                         + " location authentication_method will_location will_geofence will_event_time field_edge"
-                        + " will_topic_name many_connections");
+                        + " will_topic_name will_replayed many_connections");
         refusals(
                 "connection",
                 "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header too_costly bug"
@@ -89,7 +89,7 @@ public final class EdgeMetrics {
                 "publish",
                 "second_entity bad_entity not_authorized unknown_entity retained_full kafka_down"
                         + " dollar_topic bug location geofence event_time too_costly not_active journal_full malformed"
-                        + " topic_name");
+                        + " topic_name replayed");
         refusals(
                 "subscribe",
                 "no_neighborhood second_neighborhood second_neighborhood_id empty_neighborhood_id"

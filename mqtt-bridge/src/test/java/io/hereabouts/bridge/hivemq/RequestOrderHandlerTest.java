@@ -36,6 +36,7 @@ class RequestOrderHandlerTest {
 
     private final Deque<Runnable> answers = new ArrayDeque<>();
     private final Backpressure backpressure = new Backpressure(EdgeId.of("e"), "run", 32 << 20, () -> false, () -> 0);
+    private final Backpressure.Publisher publisher = backpressure.open(null);
     private final EmbeddedChannel channel = Channels.authenticated(new ChannelInboundHandlerAdapter());
     private final SubscribeIntake intake = new SubscribeIntake() {
         @Override
@@ -51,7 +52,7 @@ class RequestOrderHandlerTest {
 
     @BeforeEach
     void addHandler() {
-        channel.pipeline().addLast(new RequestOrderHandler(intake, new ReadThrottle(channel, backpressure.open(null))));
+        channel.pipeline().addLast(new RequestOrderHandler(intake, new ReadThrottle(channel, publisher)));
     }
 
     /** Fills the write buffer, and returns a future that releases the buffer when the test completes it. */
@@ -134,6 +135,19 @@ class RequestOrderHandlerTest {
 
         assertThat(passedOn(channel)).containsExactly("PUBLISH 1");
         assertThat(answers).hasSize(1);
+    }
+
+    @Test
+    void shouldHoldOnlyThePausedConnectionUntilItsPauseEnds() {
+        var permit = new CompletableFuture<Void>();
+        publisher.pauseUntil(permit);
+        channel.writeInbound(publish(QoS.AT_LEAST_ONCE, 1), publish(QoS.AT_LEAST_ONCE, 2));
+        assertThat(passedOn(channel)).isEmpty();
+        assertThat(backpressure.open(null).tryAcquire(100)).isTrue();
+
+        permit.complete(null);
+
+        assertThat(passedOn(channel)).containsExactly("PUBLISH 1", "PUBLISH 2");
     }
 
     @Test

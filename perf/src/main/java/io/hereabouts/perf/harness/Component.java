@@ -130,7 +130,14 @@ enum Component {
         Running start(List<String> arguments) throws Exception {
             UserTopic topic = new UserTopic(arguments.get(0), /* create= */ true);
             return connector(
-                    new SourceConfig("perf", topic, Mapping.parseForRecords(arguments.get(1)), null, 0, null),
+                    new SourceConfig(
+                            "perf",
+                            topic,
+                            Mapping.parseForRecords(arguments.get(1)),
+                            null,
+                            0,
+                            /* isReplayed= */ false,
+                            null),
                     arguments.subList(2, arguments.size()));
         }
     };

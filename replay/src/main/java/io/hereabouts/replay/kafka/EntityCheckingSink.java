@@ -96,6 +96,11 @@ public final class EntityCheckingSink implements PublicationSink {
     }
 
     @Override
+    public void awaitCapacity(Consumer<String> onWait) throws SinkFailedException, InterruptedException {
+        sink.awaitCapacity(onWait);
+    }
+
+    @Override
     public void flush() throws SinkFailedException, InterruptedException {
         sink.flush();
     }

@@ -7,6 +7,7 @@ import io.hereabouts.replay.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.kafka.EntityPoints;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.Started;
@@ -19,11 +20,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -50,6 +53,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     private final Started started;
     private final Producer<byte[], byte[]> producer;
     private final GenerationsTopic generations;
+    private final ReplayThrottle throttle;
     private final EntityPoints points;
     private final int inFlight;
     private final Semaphore permits;
@@ -62,6 +66,7 @@ public final class KafkaPublicationSink implements PublicationSink {
             Started started,
             Producer<byte[], byte[]> producer,
             GenerationsTopic generations,
+            ReplayThrottle throttle,
             TopicCatalogue topics,
             EntityPoints points,
             int inFlight) {
@@ -69,6 +74,7 @@ public final class KafkaPublicationSink implements PublicationSink {
         this.points = points;
         this.producer = producer;
         this.generations = generations;
+        this.throttle = throttle;
         this.topics = topics;
         this.inFlight = inFlight;
         this.permits = new Semaphore(inFlight);
@@ -114,7 +120,12 @@ public final class KafkaPublicationSink implements PublicationSink {
                     .ifPresent(TopicFollower::start);
             GenerationsTopic generations = started.add(GenerationsTopic.follow(
                     kafka, "hereabouts-replay-generations", topics, deliveryTimeout, change -> {}));
-            return new KafkaPublicationSink(started, new KafkaProducer<>(settings), generations, now, points, inFlight);
+            ReplayThrottle throttle = started.add(ReplayThrottle.start(
+                    kafka,
+                    "hereabouts-replay-lag",
+                    () -> topics.at(generations.now().published())));
+            return new KafkaPublicationSink(
+                    started, new KafkaProducer<>(settings), generations, throttle, now, points, inFlight);
         } catch (TimeoutException | KafkaException e) {
             started.close();
             throw new SinkFailedException(String.valueOf(e.getMessage()), e);
@@ -150,6 +161,20 @@ public final class KafkaPublicationSink implements PublicationSink {
         } catch (ExecutionException | TimeoutException e) {
             throw new SinkFailedException(
                     "Kafka at " + kafka.bootstrapServers() + " does not answer: " + e.getCause(), e);
+        }
+    }
+
+    /** Waits while routers or trackers lag; see {@link ReplayThrottle}. */
+    @Override
+    public void awaitCapacity(Consumer<String> onWait) throws InterruptedException {
+        CompletableFuture<Void> permit = throttle.acquire();
+        if (!permit.isDone()) {
+            onWait.accept(throttle.cause());
+            try {
+                permit.get();
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("A permit cannot fail", e);
+            }
         }
     }
 

@@ -19,6 +19,7 @@ import io.hereabouts.replay.PublicationSink;
 import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Duration;
 import java.util.Map;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -182,6 +184,16 @@ public final class MqttPublicationSink implements PublicationSink {
                 .delay(Math.min(MAX_DELAY_MILLIS, CHECK_MILLIS << attempts), TimeUnit.MILLISECONDS);
     }
 
+    /** Waits for the edge, which delays its acknowledgements while routers or trackers lag. */
+    @Override
+    public void awaitCapacity(Consumer<String> onWait) throws SinkFailedException, InterruptedException {
+        while (!permits.tryAcquire(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+            throwIfFailed();
+            onWait.accept("the edge");
+        }
+        permits.release();
+    }
+
     @Override
     public void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
         await(1);
@@ -196,6 +208,9 @@ public final class MqttPublicationSink implements PublicationSink {
         var properties = Mqtt5UserProperties.builder()
                 .add(names.entity(), entity.value())
                 .add(names.eventTime(), Timestamps.format(publication.getEventTime()));
+        for (UserProperty property : publication.getUserProperties()) {
+            properties = properties.add(property.getName(), property.getValue());
+        }
         LonLat at = publication.getLocation();
         if (at != null) {
             properties = properties.add(names.location(), new Location(at.getLon(), at.getLat()).toString());
