@@ -1,18 +1,14 @@
 package io.hereabouts.connect;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.GroupState;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.slf4j.Logger;
@@ -85,12 +81,8 @@ final class TargetTopic {
      */
     private static Map<String, String> settings(Admin admin, String name)
             throws InterruptedException, ExecutionException {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
         try {
-            return admin.describeConfigs(List.of(resource)).all().get().values().stream()
-                    .map(Config::entries)
-                    .flatMap(entries -> entries.stream().filter(entry -> entry.value() != null))
-                    .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+            return TopicAdmin.settingsOf(admin, name);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthorizationException) {
                 return Map.of();

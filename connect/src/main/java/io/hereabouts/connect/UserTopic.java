@@ -2,6 +2,7 @@ package io.hereabouts.connect;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,9 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,8 +49,7 @@ public record UserTopic(String name, boolean create) {
             if (!create) {
                 throw new ConnectorException("Kafka topic " + name + " does not exist; create it, or add --create");
             }
-            NewTopic topic = new NewTopic(name, topics.partitions(), topics.replicationFactor());
-            admin.createTopics(List.of(topic.configs(RETENTION_BY_SIZE))).all().get();
+            create(admin, new NewTopic(name, topics.partitions(), topics.replicationFactor()));
             LOG.warn(
                     "Kafka topic {} did not exist; created it with {} {}",
                     name,
@@ -58,6 +61,28 @@ public record UserTopic(String name, boolean create) {
                 return true;
             }
             throw unusable(e);
+        }
+    }
+
+    private void create(Admin admin, NewTopic topic)
+            throws ConnectorException, InterruptedException, ExecutionException {
+        try {
+            admin.createTopics(List.of(topic.configs(RETENTION_BY_SIZE))).all().get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthorizationException) {
+                throw new ConnectorException("Kafka topic " + name
+                        + " does not exist, and this Kafka user is not authorized to create it; have it created");
+            }
+            if (!(e.getCause() instanceof PolicyViolationException
+                    || e.getCause() instanceof InvalidConfigurationException)) {
+                throw e;
+            }
+            admin.createTopics(List.of(topic.configs(Map.of()))).all().get();
+            LOG.warn(
+                    "Kafka topic {} has the broker's retention, which may delete records with old event times at"
+                            + " once, because Kafka refuses a retention by size: {}",
+                    name,
+                    Causes.rootOf(e).getMessage());
         }
     }
 

@@ -252,7 +252,9 @@ public final class EmbeddedStack implements AutoCloseable {
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
             List<TopicSpec> fixed = admin.currentCatalogue().fixed();
             List<String> created = admin.create(fixed);
-            List<String> problems = admin.check(fixed);
+            List<String> problems = admin.check(fixed.stream()
+                    .filter(topic -> !created.contains(topic.name()))
+                    .toList());
             if (!problems.isEmpty()) {
                 throw new IllegalStateException(String.join("; ", problems));
             }

@@ -14,6 +14,7 @@ import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.schemas.record.Framing;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,7 +23,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +83,22 @@ class EdgeStartIT {
                     .hasMessageContaining("security.yaml");
             assertThat(stack.table(stack.topics.edges())).isEmpty();
             await().until(() -> admin.partitionsOf(deliveries).isEmpty());
+        }
+    }
+
+    @Test
+    void shouldRefuseButKeepAKafkaTopicThatCannotTakeItsLargestDelivery() throws Exception {
+        try (EdgeStack stack = new EdgeStack();
+                TopicAdmin admin = new TopicAdmin(stack.kafka, stack.topics)) {
+            TopicSpec deliveries = stack.topics.deliveriesOf(EdgeId.of("e"));
+            Map<String, String> settings = new HashMap<>(deliveries.settings());
+            settings.put("max.message.bytes", "1048588");
+            admin.create(List.of(deliveries.with(settings)));
+            String error = deliveries.name() + ": max.message.bytes is 1048588, expected at least 4194304";
+
+            assertThatThrownBy(() -> stack.edge("e")).hasMessageContaining(error);
+
+            assertThat(admin.check(admin.installed())).anyMatch(line -> line.startsWith(error));
         }
     }
 

@@ -9,8 +9,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -69,8 +69,10 @@ public final class Router implements PerGeneration.Part {
         this.loads = new FilterLoads(decorator.decorate(kafkaLoader), feed, edges, metrics);
         this.publications = new PausingClientSupplier(config.topics().publications(), paused, this::onLoss, loads);
         this.group = new GroupHealth(config);
-        this.streams = new KafkaStreams(
-                RouterTopology.build(config, loads, feed, edges, metrics), StreamsSettings.of(config), publications);
+        Properties settings = StreamsSettings.of(config);
+        OversizedRecordHandler.addTo(settings, config, metrics);
+        this.streams =
+                new KafkaStreams(RouterTopology.build(config, loads, feed, edges, metrics), settings, publications);
         this.metrics = metrics;
         this.restarts = new ThreadRestartPolicy(config.threads());
         this.lag = () -> ConsumerLag.of(streams.metrics(), config.topics().publications());
@@ -114,7 +116,7 @@ public final class Router implements PerGeneration.Part {
         try (TopicAdmin topics = new TopicAdmin(config.kafka(), config.topics());
                 Admin admin = Admin.create(config.kafka().base("hereabouts-router-start"))) {
             requireTopics(config, topics);
-            warnOfRetention(config.topics(), topics);
+            warnOfRetention(config.topics(), admin);
             new GroupOffsetInitializer(admin, config).prepare();
         } catch (ExecutionException e) {
             throw new IllegalStateException(
@@ -138,17 +140,18 @@ public final class Router implements PerGeneration.Part {
      * Logs a warning if Kafka may delete subscriptions by age or size. A record in {@code filters} or {@code interests}
      * is needed as long as its subscription exists, so only compaction may remove records there.
      */
-    private static void warnOfRetention(TopicCatalogue topics, TopicAdmin admin) throws InterruptedException {
-        Map<String, String> compact = Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT);
+    private static void warnOfRetention(TopicCatalogue topics, Admin admin) throws InterruptedException {
         for (String topic : List.of(topics.filters(), topics.interests())) {
             try {
-                for (String problem : admin.checkSettings(topic, compact)) {
+                String policy = TopicAdmin.settingsOf(admin, topic).get(TopicConfig.CLEANUP_POLICY_CONFIG);
+                if (!TopicConfig.CLEANUP_POLICY_COMPACT.equals(policy)) {
                     LOG.warn(
-                            "{}. Retention can delete records of active subscriptions, which then receive no messages"
-                                    + " after the next restart or rebalance of a router. Run: kafka-configs.sh"
-                                    + " --bootstrap-server HOST:PORT --alter --topic {}"
-                                    + " --add-config cleanup.policy=compact",
-                            problem,
+                            "{}: cleanup.policy is {}, expected compact. Retention can delete records of active"
+                                    + " subscriptions, which then receive no messages after the next restart or"
+                                    + " rebalance of a router. Run: kafka-configs.sh --bootstrap-server HOST:PORT"
+                                    + " --alter --topic {} --add-config cleanup.policy=compact",
+                            topic,
+                            policy,
                             topic);
                 }
             } catch (ExecutionException e) {

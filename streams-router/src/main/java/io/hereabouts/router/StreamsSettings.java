@@ -62,7 +62,7 @@ public final class StreamsSettings {
         // Without idempotence, a retry after a leader change can reorder deliveries, and edges would drop the overtaken
         // deliveries as duplicates.
         producer(s, ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
-        producer(s, ProducerConfig.MAX_REQUEST_SIZE_CONFIG, TopicCatalogue.MAX_FILTER_RECORD_BYTES + 65_536);
+        producer(s, ProducerConfig.MAX_REQUEST_SIZE_CONFIG, TopicCatalogue.MAX_REQUEST_BYTES);
 
         Properties properties = new Properties();
         properties.putAll(s);

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Keys;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 class RouterIT {
@@ -46,6 +49,8 @@ class RouterIT {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final NeighborhoodId CENTRE = NeighborhoodId.ofCanonical("centre");
     private static final NeighborhoodId SOUTH = NeighborhoodId.ofCanonical("south");
+
+    private static final Map<String, String> ONE_MEGABYTE = Map.of("max.message.bytes", "1048588");
 
     private static TestKafka broker;
     private static KafkaConnection kafka;
@@ -250,7 +255,7 @@ class RouterIT {
             publisher.raw(1, null, good);
             publisher.raw(1, utf8(car), null);
             publisher.raw(1, utf8(car), "{\"speed\": 3}".getBytes(StandardCharsets.UTF_8));
-            publisher.raw(1, utf8(car), new byte[TopicCatalogue.MAX_FILTER_RECORD_BYTES + 65_400]);
+            publisher.raw(1, utf8(car), new byte[TopicCatalogue.MAX_BATCH_BYTES]);
             RecordMetadata wrong = publisher.raw(2, utf8(car), good);
             publisher.publishNow(car, "a", "goes on");
             e1.await("what is right", SOON, () -> e1.log().received().containsKey("goes on"));
@@ -270,6 +275,67 @@ class RouterIT {
                     .isEqualTo(5);
             assertThat(meters.get("hereabouts.router.threads.died").counter().count())
                     .isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldDropOnlyWhatExceedsTheLimitOfAnEdgesKafkaTopic(RouterConfig.Guarantee guarantee) throws Exception {
+        TopicCatalogue topics = topics("limit." + guarantee + ".");
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(List.of(topics.deliveriesOf(EdgeId.of("small")).with(ONE_MEGABYTE)));
+        }
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        RouterConfig config =
+                RouterConfig.builder(kafka, topics).guarantee(guarantee).build();
+        try (Router router = Router.launch(config, meters);
+                FilterWriter resolver = new FilterWriter(kafka, topics);
+                TestPublisher publisher = new TestPublisher(kafka, topics);
+                TestEdge small = TestEdge.open("small", kafka, topics);
+                TestEdge normal = TestEdge.open("normal", kafka, topics)) {
+            router.awaitRunning(SOON);
+            resolver.neighborhood(CENTRE, List.of("car-1"));
+            small.awaitApplied(resolver.interest(CENTRE, "#", "small"), SOON);
+            normal.awaitApplied(resolver.interest(CENTRE, "#", "normal"), SOON);
+
+            publisher.publishNow("car-1", "a", "x".repeat(1_500_000));
+            publisher.publishNow("car-1", "a", "goes on");
+
+            small.await("the next one", SOON, () -> small.log().received().containsKey("goes on"));
+            normal.await("both", SOON, () -> normal.log().received().size() == 2);
+            assertThat(meters.get("hereabouts.router.dropped")
+                            .tag("reason", "delivery_too_large")
+                            .counter()
+                            .count())
+                    .isEqualTo(1);
+            assertThat(meters.get("hereabouts.router.threads.died").counter().count())
+                    .isZero();
+        }
+    }
+
+    @Test
+    void shouldContinueAfterKafkaHasRejectedARecordAsTooLarge() throws Exception {
+        TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "rejected.", 1, (short) 1, Duration.ofHours(1));
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(topics.fixed().stream()
+                    .map(topic -> topic.name().equals(topics.deadLetters()) ? topic.with(ONE_MEGABYTE) : topic)
+                    .toList());
+        }
+        try (Router router = Router.launch(RouterConfig.defaults(kafka, topics), new SimpleMeterRegistry());
+                TestPublisher publisher = new TestPublisher(kafka, topics)) {
+            router.awaitRunning(SOON);
+
+            publisher.raw(0, utf8("car-1"), new byte[1_500_000]);
+            long last = publisher.raw(0, utf8("car-1"), new byte[1]).offset();
+
+            try (Admin admin = Admin.create(kafka.base("test"))) {
+                ConsumerGroups groups = new ConsumerGroups(admin);
+                Awaitility.await()
+                        .atMost(SOON)
+                        .until(() -> groups.lag(topics.routerGroup(), topics.publications()) == 0);
+            }
+            assertThat(header(Objects.requireNonNull(deadLetters(topics, 1).get("publications-0")), "source-offset"))
+                    .isEqualTo(String.valueOf(last));
         }
     }
 

@@ -6,7 +6,6 @@ import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -45,9 +44,8 @@ public final class StateMigration implements AutoCloseable {
         this.groups = new TrackerGroups(kafka);
     }
 
-    /** Returns the name of the Kafka topic that contains the changelog of the trackers' state store in a generation. */
-    public static String changelog(TopicCatalogue topics) {
-        return topics.trackerGroup() + "-" + TrackerTopology.STORE + "-changelog";
+    private static String changelog(TopicCatalogue topics) {
+        return topics.trackerChangelog().name();
     }
 
     /**
@@ -70,8 +68,7 @@ public final class StateMigration implements AutoCloseable {
             if (admin.partitionsOf(changelog(from)).isEmpty()) {
                 return;
             }
-            Map<String, String> settings = TrackerTopology.CHANGELOG_SETTINGS;
-            admin.create(List.of(new TopicSpec(changelog(to), to.partitions(), settings)));
+            admin.create(List.of(to.trackerChangelog()));
         }
         Map<String, Object> settings = kafka.producer("hereabouts-tracker-migration");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 10);

@@ -108,6 +108,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
     }
 
     private void start(TopicCatalogue topics) throws InterruptedException {
+        TrackerChangelog.prepare(config.kafka(), topics);
         long lost = groups.offsets(topics).values().stream()
                 .mapToLong(ConsumerGroups.Offsets::lost)
                 .sum();

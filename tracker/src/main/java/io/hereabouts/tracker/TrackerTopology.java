@@ -1,11 +1,9 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serdes;
@@ -25,20 +23,10 @@ import org.apache.kafka.streams.state.Stores;
  */
 final class TrackerTopology {
 
-    static final String STORE = "entities";
+    static final String STORE = TopicCatalogue.TRACKER_STORE;
     static final String EVENTS = "events";
     static final String STATE = "state";
     static final String DEAD_LETTERS = "dead-letters";
-
-    /**
-     * The configuration of the state store's changelog topic. Its segments are small because Kafka compacts only closed
-     * segments, and a compacted changelog is restored faster.
-     */
-    static final Map<String, String> CHANGELOG_SETTINGS = Map.of(
-            TopicConfig.CLEANUP_POLICY_CONFIG,
-            TopicConfig.CLEANUP_POLICY_COMPACT,
-            TopicConfig.SEGMENT_BYTES_CONFIG,
-            "67108864");
 
     private static final String PUBLICATIONS = "publications";
     private static final String TRACK = "track";
@@ -51,7 +39,7 @@ final class TrackerTopology {
         ByteArraySerializer out = new ByteArraySerializer();
         var store = Stores.keyValueStoreBuilder(
                         Stores.persistentKeyValueStore(STORE), Serdes.String(), Serdes.ByteArray())
-                .withLoggingEnabled(CHANGELOG_SETTINGS)
+                .withLoggingEnabled(topics.trackerChangelog().settings())
                 .withCachingEnabled();
         return new Topology()
                 .addSource(AutoOffsetReset.earliest(), PUBLICATIONS, APPEND_TIME, in, in, topics.publications())
@@ -97,9 +85,7 @@ final class TrackerTopology {
         // With more requests in flight, the first batches to a new changelog can be reordered and lost (KAFKA-15591).
         s.put(StreamsConfig.producerPrefix(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION), 1);
         // A dead letter can be as large as the publication that it reports.
-        s.put(
-                StreamsConfig.producerPrefix(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
-                TopicCatalogue.MAX_FILTER_RECORD_BYTES + 65_536);
+        s.put(StreamsConfig.producerPrefix(ProducerConfig.MAX_REQUEST_SIZE_CONFIG), TopicCatalogue.MAX_REQUEST_BYTES);
         return s;
     }
 }

@@ -125,13 +125,17 @@ final class Doctor {
     }
 
     private String topics() throws Exception {
-        try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
-            List<TopicSpec> fixed = admin.currentCatalogue().fixed();
-            List<String> problems = admin.check(fixed);
+        List<String> warnings = new ArrayList<>();
+        try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics(), warnings::add)) {
+            List<TopicSpec> installed = admin.installed();
+            List<String> problems = admin.check(installed);
             if (!problems.isEmpty()) {
                 throw new FailedException(String.join("; ", problems));
             }
-            return fixed.size() + " exist and are correct";
+            return installed.size()
+                    + (warnings.isEmpty()
+                            ? " exist and are correct"
+                            : " exist and endanger no data; 'hereabouts topics check' lists what differs");
         } catch (ExecutionException | TimeoutException e) {
             if (Causes.isCausedBy(e, AuthorizationException.class)) {
                 throw new FailedException("not authorized to read the Kafka topics or their configuration; "

@@ -69,7 +69,7 @@ public record KafkaDiagnosis(int usableBrokers, List<String> problems) {
     /** Returns the remedy for a Kafka user who lacks an ACL. */
     public static String aclAdvice(TopicCatalogue topics) {
         return "give the Kafka user ACLs for the topics, groups and transactional ids with the prefix '"
-                + topics.prefix() + "'; see docs/guides/security.md";
+                + topics.prefix() + "'; 'hereabouts topics plan' prints them";
     }
 
     private static KafkaDiagnosis failed(String problem) {

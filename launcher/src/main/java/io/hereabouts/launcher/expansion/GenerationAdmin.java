@@ -3,10 +3,10 @@ package io.hereabouts.launcher.expansion;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TopicRefusedException;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
-import io.hereabouts.tracker.StateMigration;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -31,9 +32,12 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,13 +94,7 @@ final class GenerationAdmin implements AutoCloseable {
      * generation then gets an error, and not an acknowledgement for a publication that no router will read.
      */
     void closeForWrites(TopicCatalogue topics) throws ExecutionException, InterruptedException {
-        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, topics.publications());
-        admin.incrementalAlterConfigs(Map.of(
-                        topic,
-                        List.of(new AlterConfigOp(
-                                new ConfigEntry(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0"), AlterConfigOp.OpType.SET))))
-                .all()
-                .get();
+        setLimitToZero(topics, new AlterConfigsOptions());
         Map<String, Object> settings = kafka.producer("hereabouts-expand-probe");
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
@@ -109,6 +107,41 @@ final class GenerationAdmin implements AutoCloseable {
                     }
                 }
             }
+        }
+    }
+
+    /**
+     * Checks that Kafka would allow {@link #closeForWrites}. Changes nothing.
+     *
+     * @throws TopicRefusedException if an ACL or a policy forbids it
+     */
+    void requireClosable(TopicCatalogue topics) throws ExecutionException, InterruptedException {
+        setLimitToZero(topics, new AlterConfigsOptions().validateOnly(true));
+    }
+
+    private void setLimitToZero(TopicCatalogue topics, AlterConfigsOptions options)
+            throws ExecutionException, InterruptedException {
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, topics.publications());
+        AlterConfigOp zero =
+                new AlterConfigOp(new ConfigEntry(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0"), AlterConfigOp.OpType.SET);
+        try {
+            admin.incrementalAlterConfigs(Map.of(topic, List.of(zero)), options)
+                    .all()
+                    .get();
+        } catch (ExecutionException e) {
+            throwIfRefused(
+                    e, "set max.message.bytes=0 on Kafka topic " + topic.name() + ", which closes it for writes");
+            throw e;
+        }
+    }
+
+    private static void throwIfRefused(ExecutionException e, String action) {
+        if (e.getCause() instanceof AuthorizationException) {
+            throw new TopicRefusedException("not authorized to " + action + "; 'hereabouts topics plan --expand-to N'"
+                    + " prints the ACLs that an expansion needs");
+        }
+        if (e.getCause() instanceof ApiException refusal && !(refusal instanceof RetriableException)) {
+            throw new TopicRefusedException("Kafka refuses to " + action + ": " + refusal.getMessage());
         }
     }
 
@@ -129,7 +162,8 @@ final class GenerationAdmin implements AutoCloseable {
     /** Returns whether any of the generation's Kafka topics exists. */
     boolean exists(TopicCatalogue topics) throws ExecutionException, InterruptedException {
         Set<String> there = admin.listTopics().names().get();
-        return topics.ofGeneration().stream().map(TopicSpec::name).anyMatch(there::contains);
+        return there.contains(topics.trackerChangelog().name())
+                || topics.ofGeneration().stream().map(TopicSpec::name).anyMatch(there::contains);
     }
 
     /** Returns the number of partitions of a Kafka topic, or empty if the topic does not exist. */
@@ -146,8 +180,14 @@ final class GenerationAdmin implements AutoCloseable {
     void delete(TopicCatalogue topics) throws ExecutionException, InterruptedException {
         // The topic publications is deleted first. As long as it exists, a repeated command copies the trackers'
         // changelog again, so the changelog must outlive it.
-        for (String topic : List.of(topics.publications(), StateMigration.changelog(topics), topics.filters())) {
-            unlessGone(admin.deleteTopics(List.of(topic)).all());
+        for (String topic :
+                List.of(topics.publications(), topics.trackerChangelog().name(), topics.filters())) {
+            try {
+                unlessGone(admin.deleteTopics(List.of(topic)).all());
+            } catch (ExecutionException e) {
+                throwIfRefused(e, "delete Kafka topic " + topic);
+                throw e;
+            }
         }
     }
 
@@ -161,6 +201,7 @@ final class GenerationAdmin implements AutoCloseable {
             return true;
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof GroupNotEmptyException)) {
+                throwIfRefused(e, "delete consumer group " + group);
                 throw e;
             }
             removeMembers(group);

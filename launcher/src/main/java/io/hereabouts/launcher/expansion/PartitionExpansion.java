@@ -8,6 +8,7 @@ import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.tracker.StateMigration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,9 +166,18 @@ public final class PartitionExpansion implements AutoCloseable {
             throws ExecutionException, InterruptedException, TimeoutException {
         Generations preparing = now.preparing(partitions);
         TopicCatalogue next = topics.at(preparing.next().orElseThrow());
+        TopicCatalogue current = topics.at(now.current());
+        // Everything that Kafka could refuse is tried now, because deliveries pause if a later step fails.
+        admin.requireClosable(current);
+        List<TopicSpec> needed = new ArrayList<>(next.ofGeneration());
+        if (admin.partitionsOf(current.trackerChangelog().name()).isPresent()) {
+            needed.add(next.trackerChangelog());
+        }
         try (TopicAdmin creator = new TopicAdmin(wiring.kafka(), topics)) {
-            creator.create(next.ofGeneration());
-            List<String> problems = creator.check(next.ofGeneration());
+            List<String> created = creator.create(needed);
+            List<String> problems = creator.check(needed.stream()
+                    .filter(topic -> !created.contains(topic.name()))
+                    .toList());
             if (!problems.isEmpty()) {
                 throw new IllegalStateException(String.join("; ", problems)
                         + "; if these Kafka topics are left from an earlier expansion, remove them with --abort");

@@ -37,6 +37,7 @@ public final class ClusterMember {
 
     private final boolean isNew;
 
+    private volatile boolean hasCreatedTopic;
     private volatile boolean hasListened;
 
     private ClusterMember(
@@ -51,9 +52,9 @@ public final class ClusterMember {
 
     /**
      * Reads the Kafka topic {@code generations}, and checks that the Kafka topics of the current generation exist with
-     * the expected number of partitions.
+     * the expected number of partitions, and with no setting that endangers data.
      *
-     * @throws IllegalStateException naming each Kafka topic that is missing or has the wrong number of partitions
+     * @throws IllegalStateException naming each Kafka topic that is missing or wrong
      */
     public static Generations checkTopics(EdgeConfig config) throws InterruptedException {
         return KafkaTopics.check(config);
@@ -105,20 +106,20 @@ public final class ClusterMember {
         lifecycle.afterStart(() -> loop.execute(lease::renew));
         loop.every(config.tuning().heartbeat(), lease::renew);
         loop.every(config.tuning().retry(), lease::retry);
-        KafkaTopics.create(config.kafka(), config.topics(), config.edge());
+        member.hasCreatedTopic = KafkaTopics.create(config.kafka(), config.topics(), config.edge());
         return member;
     }
 
     /**
      * Deletes the lease when the edge stops, unless the edge still has sessions. In that case the lease stays, so that
      * the sessions' deliveries are kept for {@code edge.expiry}. A new edge that never accepted clients also deletes
-     * the Kafka topic for its deliveries.
+     * the Kafka topic for its deliveries, unless somebody else has created that topic.
      */
     private void leave() throws InterruptedException {
         // The LeaseWatch is closed first, because it would mistake this edge's own deletion of the lease for a loss.
         watch.close();
         boolean neverServed = isNew && !hasListened;
-        if (neverServed && !lifecycle.isFenced()) {
+        if (neverServed && hasCreatedTopic && !lifecycle.isFenced()) {
             KafkaTopics.delete(config, FLUSH_TIMEOUT);
         }
         long start = System.nanoTime();

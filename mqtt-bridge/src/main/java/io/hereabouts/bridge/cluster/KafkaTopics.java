@@ -5,13 +5,12 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TopicRefusedException;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
@@ -32,40 +31,34 @@ final class KafkaTopics {
     static Generations check(EdgeConfig config) throws InterruptedException {
         try {
             Generations generations = GenerationsTopic.read(config.kafka(), config.topics(), TIMEOUT);
-            check(config.kafka(), config.topics().at(generations.current()));
+            TopicCatalogue topics = config.topics().at(generations.current());
+            try (TopicAdmin admin = new TopicAdmin(config.kafka(), topics)) {
+                admin.require(topics.fixed());
+            }
             return generations;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("Cannot check Kafka topics: " + e.getCause(), e);
         } catch (TimeoutException e) {
             throw new IllegalStateException("Edge " + config.edge() + ": " + e.getMessage(), e);
         }
     }
 
-    private static void check(KafkaConnection kafka, TopicCatalogue topics) throws InterruptedException {
-        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
-            List<String> problems = new ArrayList<>();
-            for (TopicSpec topic : topics.fixed()) {
-                Optional<Integer> partitions = admin.partitionsOf(topic.name());
-                if (partitions.isEmpty()) {
-                    problems.add(topic.name() + " is missing");
-                } else if (partitions.get() != topic.partitions()) {
-                    problems.add(topic.name() + " " + topics.wrongPartitions(topic, partitions.get()));
-                }
-            }
-            if (!problems.isEmpty()) {
-                throw new IllegalStateException("Kafka topics: " + String.join("; ", problems)
-                        + "; see 'hereabouts topics check', create with 'hereabouts topics init'");
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("Cannot check Kafka topics: " + e.getCause(), e);
-        }
-    }
-
     /**
-     * Creates the Kafka topic for the edge's deliveries if it is missing, and checks that it accepts writes. The caller
-     * must hold the edge's lease, and must not have requested an interest yet.
+     * Creates the Kafka topic for the edge's deliveries if it is missing, and checks its settings and that it accepts
+     * writes. The caller must hold the edge's lease, and must not have requested an interest yet.
+     *
+     * @return whether the Kafka topic had to be created
      */
-    static void create(KafkaConnection kafka, TopicCatalogue topics, EdgeId edge) throws InterruptedException {
+    static boolean create(KafkaConnection kafka, TopicCatalogue topics, EdgeId edge) throws InterruptedException {
+        List<TopicSpec> deliveries = List.of(topics.deliveriesOf(edge));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
-            admin.create(List.of(topics.deliveriesOf(edge)));
+            boolean isCreated = !admin.create(deliveries).isEmpty();
+            if (!isCreated) {
+                admin.require(deliveries);
+            }
+            return isCreated;
+        } catch (TopicRefusedException e) {
+            throw new IllegalStateException(e.getMessage(), e);
         } catch (ExecutionException e) {
             throw new IllegalStateException(
                     "Kafka topic " + topics.deliveries(edge) + " cannot be created: " + e.getCause(), e);

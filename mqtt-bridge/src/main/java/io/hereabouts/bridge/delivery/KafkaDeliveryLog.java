@@ -6,6 +6,7 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.schemas.kafka.Generations;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -23,6 +25,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +59,7 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final Admin admin;
+    private final AtomicBoolean hasWarnedOfDeletion = new AtomicBoolean();
     private final TopicReader reader;
     private final Cuts cuts;
     private final BlockingQueue<Read> reads = new LinkedBlockingQueue<>();
@@ -103,7 +109,17 @@ public final class KafkaDeliveryLog implements DeliveryLog {
         var unused = admin.deleteRecords(Map.of(of(edge), RecordsToDelete.beforeOffset(offset)))
                 .all()
                 .whenComplete((done, failure) -> {
-                    if (failure != null) {
+                    boolean isRefused = failure != null
+                            && (Causes.isCausedBy(failure, AuthorizationException.class)
+                                    || Causes.isCausedBy(failure, PolicyViolationException.class)
+                                    || Causes.isCausedBy(failure, UnsupportedVersionException.class));
+                    if (isRefused && !hasWarnedOfDeletion.getAndSet(true)) {
+                        LOG.warn(
+                                "Kafka refuses to delete the delivered records of {}, so they use disk space until"
+                                        + " their retention ends; allow Delete on that topic: {}",
+                                of(edge).topic(),
+                                Causes.rootOf(failure).getMessage());
+                    } else if (failure != null) {
                         LOG.debug(
                                 "Failed to delete the records of {} before offset {}: {}",
                                 of(edge),

@@ -310,7 +310,7 @@ final class SessionWriter {
             byte[] claim = Framing.encode(new SessionClaim(peers.self().value(), null, false, null));
             byte[] cursor = Framing.encode(new SessionCursor(0L, 0L, "", false, List.of(), null, queue, null));
             // A page from a session that was too large to be stored may exceed Kafka's record size limit too.
-            if (cursor.length <= TopicCatalogue.MAX_SESSION_RECORD_BYTES) {
+            if (cursor.length <= TopicCatalogue.MAX_VALUE_BYTES) {
                 records.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CLAIM), claim));
                 records.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CURSOR), cursor));
             } else {
@@ -393,7 +393,7 @@ final class SessionWriter {
         if (own.written.cursor == Cursor.LAGGING_QUEUE) {
             laggingClaims.add(own);
         }
-        if (next.stream().anyMatch(entry -> size(entry) > TopicCatalogue.MAX_SESSION_RECORD_BYTES)) {
+        if (next.stream().anyMatch(entry -> size(entry) > TopicCatalogue.MAX_VALUE_BYTES)) {
             next.removeIf(entry -> entry.value() != null && !entry.key().part().equals(SessionKey.CLAIM));
             loop.execute(() -> owner.tooLarge(own));
         }

@@ -8,6 +8,7 @@ import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.RemovalPhase;
 import io.hereabouts.runtime.kafka.StoredInterest;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.session.OrphanedSessionCleanup;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.kafka.Generations;
@@ -31,6 +32,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicDeletionDisabledException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -211,13 +215,7 @@ final class EdgeRemoval implements AutoCloseable {
         }
         String topic = topics.deliveries(edge);
         long lost = undelivered(edge, topic);
-        try {
-            admin.deleteTopics(List.of(topic)).all().get();
-        } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                throw new KafkaException("Failed to delete Kafka topic " + topic + ": " + e.getCause(), e);
-            }
-        }
+        boolean isDeleted = deleteTopic(topic);
         var unused = producer.send(new ProducerRecord<>(
                 topics.sessions(), 0, SessionKey.checkpoint(edge.value()).bytes(), null));
         producer.flush();
@@ -226,11 +224,41 @@ final class EdgeRemoval implements AutoCloseable {
         count(meters, "removed");
         meters.counter("hereabouts.resolver.deliveries.lost").increment((double) lost);
         LOG.warn(
-                "Removed edge {} on host {} and Kafka topic {} with {} unconsumed records",
+                "Removed edge {} on host {} and {}Kafka topic {} with {} unconsumed records",
                 edge,
                 removal.host(),
+                isDeleted ? "" : "abandoned ",
                 topic,
                 lost);
+    }
+
+    /**
+     * Deletes the Kafka topic of an edge's deliveries. The topic is kept if this Kafka user may not delete it, or may not
+     * create it again, because the edge could then never return. Retention deletes the records of such a topic.
+     *
+     * @return false if the Kafka topic is kept
+     */
+    private boolean deleteTopic(String topic) throws InterruptedException {
+        try {
+            if (TopicAdmin.mayCreate(admin, topic)) {
+                admin.deleteTopics(List.of(topic)).all().get();
+                return true;
+            }
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                return true;
+            }
+            if (!(e.getCause() instanceof AuthorizationException
+                    || e.getCause() instanceof TopicDeletionDisabledException
+                    || e.getCause() instanceof PolicyViolationException)) {
+                throw new KafkaException("Failed to delete Kafka topic " + topic + ": " + e.getCause(), e);
+            }
+        }
+        LOG.warn(
+                "Kafka topic {} is kept, because this Kafka user may not both delete and create it; have it deleted if"
+                        + " the edge will not return",
+                topic);
+        return false;
     }
 
     /**

@@ -32,10 +32,8 @@ public final class FilterBuilder {
 
     private static final Logger LOG = LoggerFactory.getLogger(FilterBuilder.class);
 
-    /**
-     * The size limit of the encoded ids in one slice. It leaves 1 KiB of the record for the key and the other fields.
-     */
-    private static final int MAX_SLICE_BYTES = TopicCatalogue.MAX_FILTER_RECORD_BYTES - 1_024;
+    /** The size limit of the encoded ids in one slice. */
+    private static final int MAX_SLICE_BYTES = TopicCatalogue.MAX_VALUE_BYTES;
 
     /**
      * The size limit of an encoded area, about 250,000 positions. An area is sent to an edge in a single Kafka record.

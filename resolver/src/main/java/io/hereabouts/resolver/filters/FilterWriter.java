@@ -46,7 +46,7 @@ public final class FilterWriter implements AutoCloseable {
         this.topics = topics;
         this.replies = ReplyWriter.start(kafka, topics, metrics);
         Map<String, Object> settings = kafka.producer("hereabouts-resolver-filters");
-        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_FILTER_RECORD_BYTES);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_REQUEST_BYTES);
         // Keep batches small. A decision starts a batch in many partitions, mostly for a few bytes, and the producer
         // pools the memory of a batch instead of freeing it.
         settings.put(ProducerConfig.BATCH_SIZE_CONFIG, 16_384);

@@ -61,7 +61,7 @@ public final class DeadLetters {
             // A char needs at most 3 bytes in UTF-8. The 10 bytes are for the lengths of the key and the value.
             bytes += 3L * header.key().length() + (header.value() == null ? 0 : header.value().length) + 10;
         }
-        return bytes <= TopicCatalogue.MAX_FILTER_RECORD_BYTES;
+        return bytes <= TopicCatalogue.MAX_VALUE_BYTES;
     }
 
     /**

@@ -92,7 +92,7 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
         Map<String, Object> p = base(clientId);
         p.put(ProducerConfig.LINGER_MS_CONFIG, 0);
         p.put(ProducerConfig.BATCH_SIZE_CONFIG, 131_072);
-        p.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, TopicCatalogue.MAX_FILTER_RECORD_BYTES + 65_536);
+        p.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, TopicCatalogue.MAX_REQUEST_BYTES);
         p.putAll(only("producer."));
         // These come last so that the user cannot override them: the delivery guarantees depend on them.
         p.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
@@ -108,7 +108,7 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
      */
     public Map<String, Object> consumer(String clientId) {
         Map<String, Object> c = base(clientId);
-        c.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, TopicCatalogue.MAX_FILTER_RECORD_BYTES);
+        c.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, TopicCatalogue.MAX_BATCH_BYTES);
         c.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 2_000);
         c.putAll(only("consumer."));
         // These come last so that the user cannot override them: the delivery guarantees depend on them.

@@ -9,18 +9,21 @@ import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -28,11 +31,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the Kafka topics of Hereabouts, and checks their partitions and configuration. Not thread-safe.
@@ -46,12 +52,26 @@ public final class TopicAdmin implements AutoCloseable {
     /** The maximum time to wait until a new Kafka topic has acknowledged its probe records. */
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Logger LOG = LoggerFactory.getLogger(TopicAdmin.class);
+
     private final KafkaConnection kafka;
     private final TopicCatalogue catalogue;
+    private final Consumer<String> warnings;
     private final Admin admin;
 
+    /** Creates an instance that logs its warnings. */
     public TopicAdmin(KafkaConnection kafka, TopicCatalogue catalogue) {
+        this(kafka, catalogue, LOG::warn);
+    }
+
+    /**
+     * Creates an instance that passes its warnings to the caller.
+     *
+     * @param warnings receives a line for each setting that Kafka refuses or that differs, if no data is endangered
+     */
+    public TopicAdmin(KafkaConnection kafka, TopicCatalogue catalogue, Consumer<String> warnings) {
         this.kafka = kafka;
+        this.warnings = warnings;
         this.catalogue = catalogue;
         this.admin = Admin.create(kafka.base("hereabouts-topics"));
     }
@@ -69,70 +89,142 @@ public final class TopicAdmin implements AutoCloseable {
 
     /**
      * Creates the Kafka topics that do not exist, and writes a probe record to each new partition to prove that it
-     * accepts writes. Partitions of existing Kafka topics that were never written to get a probe too, because the
-     * process that created them may have crashed before it wrote the probes.
+     * accepts writes. Partitions of existing Kafka topics that were never written to get a probe too, because another
+     * tool may have created them. If all Kafka topics exist, the right to create topics is not needed.
+     *
+     * <p>{@linkplain TopicSpec#tuning Tuning} that Kafka refuses is left out with a warning.
      *
      * @return the names of the Kafka topics that were created
+     * @throws TopicRefusedException if Kafka refuses a missing Kafka topic, in which case none is created, or a probe
      */
     public List<String> create(Collection<TopicSpec> topics) throws InterruptedException, ExecutionException {
-        Map<String, KafkaFuture<Void>> results = admin.createTopics(topics.stream()
-                        .map(topic -> new NewTopic(topic.name(), topic.partitions(), catalogue.replicationFactor())
-                                .configs(topic.settings()))
-                        .toList())
-                .values();
-        List<String> created = new ArrayList<>();
+        List<String> created = new TopicCreation(admin, catalogue.replicationFactor(), warnings).run(topics);
         List<TopicPartition> toProbe = new ArrayList<>();
         for (TopicSpec topic : topics) {
-            try {
-                requireNonNull(results.get(topic.name())).get();
-                created.add(topic.name());
-                toProbe.addAll(partitions(topic.name(), topic.partitions()));
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof TopicExistsException)) {
-                    throw e;
-                }
-                toProbe.addAll(neverWritten(topic.name()));
-            }
+            toProbe.addAll(
+                    created.contains(topic.name())
+                            ? partitions(topic.name(), topic.partitions())
+                            : neverWritten(topic.name()));
         }
-        probe(toProbe);
+        probe(toProbe, created);
         return created;
     }
 
     /**
-     * Compares the Kafka topics with their specifications. Returns one message for each missing Kafka topic, wrong
-     * partition count and wrong setting, or an empty list if all match.
+     * Compares the Kafka topics with their specifications. Returns one error for each missing Kafka topic, wrong
+     * partition count and setting that endangers data, or an empty list. Every other difference causes a warning.
+     *
+     * <p>The settings of a Kafka topic are read only if its specification has any, because reading them needs the ACL
+     * DescribeConfigs.
      */
     public List<String> check(Collection<TopicSpec> topics) throws InterruptedException, ExecutionException {
-        List<String> problems = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
+        Map<String, List<String>> topicsByWarning = new LinkedHashMap<>();
         for (TopicSpec topic : topics) {
             Optional<TopicDescription> found = describe(admin, topic.name());
             if (found.isEmpty()) {
-                problems.add(topic.name() + ": missing; create it with 'hereabouts topics init'");
+                errors.add(topic.name() + ": missing; create it with 'hereabouts topics init'");
                 continue;
             }
             int partitions = found.get().partitions().size();
             if (partitions != topic.partitions()) {
-                problems.add(topic.name() + ": " + catalogue.wrongPartitions(topic, partitions));
+                errors.add(topic.name() + ": " + catalogue.wrongPartitions(topic, partitions));
             }
-            problems.addAll(checkSettings(topic.name(), topic.settings()));
+            if (topic.settings().isEmpty()) {
+                continue;
+            }
+            Map<String, String> actual = settingsOf(admin, topic.name());
+            if (topic.name().startsWith(catalogue.prefix() + "publications")
+                    && actual.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0")) {
+                warnings.accept(topic.name() + ": closed for writes by a partition expansion that has not finished");
+            }
+            TopicComparison comparison = TopicComparison.of(topic, actual);
+            comparison.errors().forEach(error -> errors.add(topic.name() + ": " + error));
+            List<String> differences = new ArrayList<>(comparison.warnings());
+            tooFewReplicas(found.get(), actual)
+                    .ifPresent(cause -> differences.add(cause + ", so older brokers reject every write; add replicas"));
+            differences.forEach(warning -> topicsByWarning
+                    .computeIfAbsent(warning, first -> new ArrayList<>())
+                    .add(topic.name()));
         }
-        return problems;
+        topicsByWarning.forEach((warning, names) -> warnings.accept(String.join(", ", names) + ": " + warning));
+        return errors;
     }
 
-    /** Returns a line for each of the expected settings that has another value in an existing Kafka topic. */
-    public List<String> checkSettings(String topic, Map<String, String> expected)
-            throws InterruptedException, ExecutionException {
-        List<String> problems = new ArrayList<>();
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        Config actual = admin.describeConfigs(List.of(resource)).all().get().get(resource);
-        for (Map.Entry<String, String> wanted : new TreeMap<>(expected).entrySet()) {
-            ConfigEntry entry = actual == null ? null : actual.get(wanted.getKey());
-            String value = entry == null ? null : entry.value();
-            if (!wanted.getValue().equals(value)) {
-                problems.add(topic + ": " + wanted.getKey() + " is " + value + ", expected " + wanted.getValue());
-            }
+    /**
+     * Checks the Kafka topics on behalf of a process that is starting. Unlike {@link #check}, it ignores tuning and the
+     * retention time, and only warns if it is not authorized to read the settings.
+     *
+     * @throws IllegalStateException naming each Kafka topic that is missing, has the wrong number of partitions, or has
+     *     a setting that endangers data
+     */
+    public void require(Collection<TopicSpec> topics) throws InterruptedException, ExecutionException {
+        List<TopicSpec> required = new ArrayList<>();
+        for (TopicSpec topic : topics) {
+            Map<String, String> settings = topic.required();
+            settings.remove(TopicConfig.RETENTION_MS_CONFIG);
+            required.add(topic.with(settings));
         }
-        return problems;
+        List<String> errors;
+        try {
+            errors = check(required);
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof AuthorizationException)) {
+                throw e;
+            }
+            errors = check(topics.stream().map(topic -> topic.with(Map.of())).toList());
+            warnings.accept(topics.stream().map(TopicSpec::name).collect(Collectors.joining(", "))
+                    + ": settings not checked: not authorized; allow DescribeConfigs");
+        }
+        if (!errors.isEmpty()) {
+            throw new IllegalStateException(String.join("; ", errors) + "; see 'hereabouts topics check'");
+        }
+    }
+
+    /**
+     * Returns the specifications of all Kafka topics of a running system: those that must exist, and those changelogs
+     * and topics for deliveries that do exist.
+     */
+    public List<TopicSpec> installed() throws InterruptedException, ExecutionException, TimeoutException {
+        TopicCatalogue current = currentCatalogue();
+        List<TopicSpec> topics = new ArrayList<>(current.fixed());
+        for (String name : new TreeSet<>(admin.listTopics().names().get())) {
+            if (name.equals(current.trackerChangelog().name())) {
+                topics.add(current.trackerChangelog());
+            }
+            current.edgeOf(name).map(current::deliveriesOf).ifPresent(topics::add);
+        }
+        return topics;
+    }
+
+    /** Returns whether the ACLs allow the caller to create this Kafka topic. Changes nothing. Thread-safe. */
+    public static boolean mayCreate(Admin admin, String topic) throws InterruptedException, ExecutionException {
+        NewTopic trial = new NewTopic(topic, Optional.empty(), Optional.empty());
+        try {
+            admin.createTopics(List.of(trial), new CreateTopicsOptions().validateOnly(true))
+                    .all()
+                    .get();
+            return true;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RetriableException) {
+                throw e;
+            }
+            // Kafka checks the ACLs first, so any other refusal implies that they allow the creation.
+            return !(e.getCause() instanceof AuthorizationException);
+        }
+    }
+
+    /** Returns the settings of an existing Kafka topic, including the defaults, as a mutable map. Thread-safe. */
+    public static Map<String, String> settingsOf(Admin admin, String topic)
+            throws InterruptedException, ExecutionException {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        Config config = requireNonNull(
+                admin.describeConfigs(List.of(resource)).all().get().get(resource));
+        Map<String, String> settings = new HashMap<>();
+        config.entries().stream()
+                .filter(entry -> entry.value() != null)
+                .forEach(entry -> settings.put(entry.name(), entry.value()));
+        return settings;
     }
 
     /** Returns the number of partitions of a Kafka topic, or empty if the Kafka topic does not exist. */
@@ -196,7 +288,13 @@ public final class TopicAdmin implements AutoCloseable {
                 .toList();
     }
 
-    private void probe(Collection<TopicPartition> partitions) throws InterruptedException, ExecutionException {
+    /**
+     * Writes a probe to each partition.
+     *
+     * @param created the Kafka topics that the caller has just created
+     */
+    private void probe(Collection<TopicPartition> partitions, List<String> created)
+            throws InterruptedException, ExecutionException {
         if (partitions.isEmpty()) {
             return;
         }
@@ -205,15 +303,56 @@ public final class TopicAdmin implements AutoCloseable {
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) PROBE_TIMEOUT.toMillis());
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) PROBE_TIMEOUT.toMillis() / 2);
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings)) {
-            List<Future<RecordMetadata>> acks = new ArrayList<>();
+            Map<TopicPartition, Future<RecordMetadata>> acks = new LinkedHashMap<>();
             for (TopicPartition partition : partitions) {
-                acks.add(producer.send(
-                        new ProducerRecord<>(partition.topic(), partition.partition(), Keys.probe(), null)));
+                acks.put(
+                        partition,
+                        producer.send(
+                                new ProducerRecord<>(partition.topic(), partition.partition(), Keys.probe(), null)));
             }
-            for (Future<RecordMetadata> ack : acks) {
-                ack.get();
+            for (Map.Entry<TopicPartition, Future<RecordMetadata>> ack : acks.entrySet()) {
+                try {
+                    ack.getValue().get();
+                } catch (ExecutionException e) {
+                    producer.close(Duration.ZERO);
+                    throw unwritable(ack.getKey().topic(), e, created);
+                }
             }
         }
+    }
+
+    /**
+     * Explains a failed probe. If too few replicas are the cause, also deletes the new Kafka topics, so that they can be
+     * created again with more replicas. This is not refused beforehand, because newer brokers accept such writes.
+     */
+    private TopicRefusedException unwritable(String topic, ExecutionException failure, List<String> created)
+            throws InterruptedException {
+        String message = "Kafka topic " + topic + " accepts no writes: ";
+        Optional<String> tooFew = Optional.empty();
+        try {
+            Optional<TopicDescription> found = describe(admin, topic);
+            if (found.isPresent() && failure.getCause() instanceof RetriableException) {
+                tooFew = tooFewReplicas(found.get(), settingsOf(admin, topic));
+            }
+            if (tooFew.isPresent() && created.contains(topic)) {
+                admin.deleteTopics(created).all().get();
+                return new TopicRefusedException(
+                        message + tooFew.get() + "; raise topics.replication (the new topics were deleted again)");
+            }
+        } catch (ExecutionException e) {
+            LOG.debug("Failed to examine or delete Kafka topic {}", topic, e);
+        }
+        return new TopicRefusedException(message
+                + tooFew.map(cause -> cause + "; add replicas to the topic, and raise topics.replication")
+                        .orElse(String.valueOf(failure.getCause())));
+    }
+
+    private static Optional<String> tooFewReplicas(TopicDescription topic, Map<String, String> settings) {
+        int replicas = topic.partitions().get(0).replicas().size();
+        int inSync = Integer.parseInt(settings.getOrDefault(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "1"));
+        return inSync > replicas
+                ? Optional.of("min.insync.replicas is " + inSync + ", but the replication factor is " + replicas)
+                : Optional.empty();
     }
 
     @Override

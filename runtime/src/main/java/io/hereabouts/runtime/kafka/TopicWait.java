@@ -109,7 +109,8 @@ public final class TopicWait {
             return missing.isEmpty()
                     ? ""
                     : "Kafka at " + kafka.bootstrapServers() + " has no topic " + String.join(", ", missing)
-                            + ": run 'hereabouts topics init'";
+                            + ": run 'hereabouts topics init', or see 'hereabouts topics plan' if somebody else creates"
+                            + " the topics and ACLs";
         } catch (ExecutionException | TimeoutException e) {
             return "Kafka at " + kafka.bootstrapServers()
                     + (e.getCause() instanceof AuthenticationException refusal

@@ -3,6 +3,7 @@ package io.hereabouts.runtime.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.schemas.kafka.EpochVersionHeaders;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -54,7 +55,7 @@ class RecordHeadersTest {
 
     @Test
     void shouldOmitWhatIsTooLargeAsADeadLetter() {
-        byte[] whole = new byte[16 << 20];
+        byte[] whole = new byte[TopicCatalogue.MAX_VALUE_BYTES];
         ConsumerRecord<byte[], byte[]> fits = new ConsumerRecord<>("source", 3, 17, null, whole);
         assertThat(DeadLetters.record("dead", fits, "undecodable", null).value())
                 .isSameAs(whole);

@@ -1,10 +1,15 @@
 package io.hereabouts.runtime.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import io.hereabouts.testkit.kafka.KafkaProxy;
 import io.hereabouts.testkit.kafka.TestKafka;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +29,7 @@ class TopicAdminIT {
     @Test
     void shouldCreateWhatIsMissingAndReportWhatIsWrong() throws Exception {
         TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 3, (short) 1, Duration.ofDays(1));
-        TopicCatalogue more = new TopicCatalogue(kafka.prefix(), 4, (short) 1, Duration.ofHours(1));
+        TopicCatalogue more = new TopicCatalogue(kafka.prefix(), 4, (short) 1, Duration.ofDays(2));
         try (TopicAdmin admin = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), topics)) {
             assertThat(admin.check(topics.fixed()))
                     .hasSize(topics.fixed().size())
@@ -41,7 +46,27 @@ class TopicAdminIT {
             assertThat(admin.check(more.fixed()))
                     .contains(topics.publications() + ": has 3 partitions, expected 4: set topics.partitions=3 and run"
                             + " 'hereabouts topics expand --partitions 4'")
-                    .contains(topics.publications() + ": retention.ms is 86400000, expected 3600000");
+                    .contains(topics.publications() + ": retention.ms is 86400000, expected 172800000");
+        }
+    }
+
+    /** Older brokers such as 3.5 reject these writes until they time out. The proxy makes them fail on this broker. */
+    @Test
+    void shouldNameTooFewReplicasAsTheCauseOfAFailedProbe() throws Exception {
+        TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofDays(1));
+        TopicSpec topic = topics.generationsTopic().with(Map.of("min.insync.replicas", "2"));
+        try (KafkaProxy proxy = KafkaProxy.before(kafka, (request, connection) -> {
+                    throw new IOException("rejected");
+                });
+                TopicAdmin admin = new TopicAdmin(
+                        new KafkaConnection(proxy.bootstrapServers(), Map.of("producer.retries", "1")), topics)) {
+            assertThatThrownBy(() -> admin.create(List.of(topic)))
+                    .hasMessageContainingAll(
+                            topic.name(),
+                            "min.insync.replicas is 2, but the replication factor is 1",
+                            "raise topics.replication");
+
+            await().until(() -> admin.partitionsOf(topic.name()).isEmpty());
         }
     }
 

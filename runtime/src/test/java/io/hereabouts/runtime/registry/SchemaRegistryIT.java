@@ -143,7 +143,7 @@ class SchemaRegistryIT {
         List<TopicSpec> all = new ArrayList<>(topics.fixed());
         all.addAll(topics.at(new Generation(2, 1)).ofGeneration());
         all.add(topics.deliveriesOf(EdgeId.of("edge.1")));
-        all.add(new TopicSpec(topics.trackerGroup() + "-entities-changelog", 1, Map.of()));
+        all.add(topics.trackerChangelog());
         try (Admin admin =
                 Admin.create(KafkaConnection.to(kafka.bootstrapServers()).base("test"))) {
             admin.createTopics(all.stream()

@@ -6,7 +6,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 
@@ -23,16 +27,37 @@ import org.apache.kafka.common.config.TopicConfig;
 public record TopicCatalogue(
         String prefix, Generation generation, int entityPartitions, short replicationFactor, Duration retention) {
 
-    private static final int MAX_DELIVERY_BATCH_BYTES = 4 << 20;
+    /** The {@code max.message.bytes} of the Kafka topics for deliveries. */
+    public static final int MAX_DELIVERY_BATCH_BYTES = 4 << 20;
 
-    /** The maximum size of a delivery in bytes. It leaves 4 KiB of the largest record batch for Kafka's overhead. */
-    public static final int MAX_DELIVERY_BYTES = MAX_DELIVERY_BATCH_BYTES - 4_096;
+    /** The bytes of a record batch that are reserved for the key and the headers of a delivery, and for Kafka. */
+    public static final int DELIVERY_OVERHEAD_BYTES = 4_096;
 
-    /** The maximum size of a value in the Kafka topic {@code sessions}, in bytes. */
-    public static final int MAX_SESSION_RECORD_BYTES = 8 << 20;
+    /** The maximum size of a delivery in bytes. */
+    public static final int MAX_DELIVERY_BYTES = MAX_DELIVERY_BATCH_BYTES - DELIVERY_OVERHEAD_BYTES;
 
-    /** The maximum size of a record in the Kafka topic {@code filters}, in bytes. */
-    public static final int MAX_FILTER_RECORD_BYTES = 16 * 1024 * 1024;
+    /**
+     * The highest {@code max.message.bytes} of any Kafka topic. It is 8 MiB, because managed Kafka services allow no
+     * more.
+     */
+    public static final int MAX_BATCH_BYTES = 8 << 20;
+
+    /**
+     * The maximum size of a value in {@code sessions}, {@code filters} and {@code dead-letters}, in bytes. The rest of
+     * {@link #MAX_BATCH_BYTES} is left for the key, the headers and Kafka's overhead.
+     */
+    public static final int MAX_VALUE_BYTES = 8_000_000;
+
+    /**
+     * The size limit of a producer's request, in bytes. It exceeds {@link #MAX_BATCH_BYTES}, so that an operator whose
+     * Kafka allows larger records can raise the limit of {@code entities}.
+     */
+    public static final int MAX_REQUEST_BYTES = (16 << 20) + 65_536;
+
+    /** The name of the trackers' state store, from which Kafka Streams derives the name of its changelog. */
+    public static final String TRACKER_STORE = "entities";
+
+    private static final Pattern PREFIX = Pattern.compile("[a-zA-Z0-9._-]*");
 
     /**
      * The factor by which deliveries are kept longer than publications, because the queues of offline sessions refer to
@@ -48,6 +73,10 @@ public record TopicCatalogue(
     private static final String MAX_RETAINED_BYTES = String.valueOf(2_097_152 + 131_072);
 
     public TopicCatalogue {
+        if (!PREFIX.matcher(prefix).matches()) {
+            throw new IllegalArgumentException("topics.prefix is '" + prefix
+                    + "', expected only the characters that Kafka allows in a topic name: a-z A-Z 0-9 . _ -");
+        }
         if (entityPartitions < 1) {
             throw new IllegalArgumentException("topics.partitions is " + entityPartitions + ", expected at least 1");
         }
@@ -161,7 +190,23 @@ public record TopicCatalogue(
 
     /** Returns the name of the Kafka topic from which an edge reads its deliveries. */
     public String deliveries(EdgeId edge) {
-        return prefix + "deliveries." + edge.value();
+        return deliveriesPrefix() + edge.value();
+    }
+
+    /** Returns the common prefix of the Kafka topics for the deliveries of all edges. */
+    public String deliveriesPrefix() {
+        return prefix + "deliveries.";
+    }
+
+    /** Returns the edge whose deliveries a Kafka topic contains, or empty for any other Kafka topic. */
+    public Optional<EdgeId> edgeOf(String topic) {
+        try {
+            return topic.startsWith(deliveriesPrefix())
+                    ? Optional.of(EdgeId.of(topic.substring(deliveriesPrefix().length())))
+                    : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the common prefix of the routers' consumer groups in all generations. */
@@ -204,7 +249,8 @@ public record TopicCatalogue(
 
     /**
      * Returns the Kafka topics that must exist before any service starts, in the order in which commands list them. The
-     * topics for deliveries are not included, because each edge creates its own.
+     * topics for deliveries and the trackers' changelog are not included, because the process that needs one of these
+     * creates it if it is missing.
      */
     public List<TopicSpec> fixed() {
         List<TopicSpec> all = new ArrayList<>(ofGeneration());
@@ -213,13 +259,13 @@ public record TopicCatalogue(
                 new TopicSpec(
                         entities(),
                         entityPartitions,
-                        compact(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "16842752"))),
+                        compact(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, String.valueOf(MAX_BATCH_BYTES)))),
                 new TopicSpec(
                         sessions(),
                         1,
                         compact(Map.of(
                                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-                                String.valueOf(MAX_SESSION_RECORD_BYTES + 1_048_576),
+                                String.valueOf(MAX_BATCH_BYTES),
                                 // Segments are small because Kafka compacts only closed segments, and each edge reads
                                 // this whole topic when it starts.
                                 TopicConfig.SEGMENT_BYTES_CONFIG,
@@ -248,9 +294,7 @@ public record TopicCatalogue(
                 new TopicSpec(
                         deadLetters(),
                         1,
-                        delete(Map.of(
-                                TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-                                String.valueOf(MAX_FILTER_RECORD_BYTES + 65_536))))));
+                        delete(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, String.valueOf(MAX_BATCH_BYTES))))));
         return all;
     }
 
@@ -264,9 +308,23 @@ public record TopicCatalogue(
                         partitions(),
                         compact(Map.of(
                                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-                                String.valueOf(MAX_FILTER_RECORD_BYTES + 65_536),
+                                String.valueOf(MAX_BATCH_BYTES),
                                 TopicConfig.SEGMENT_BYTES_CONFIG,
                                 "67108864"))));
+    }
+
+    /** Returns the specification of the changelog of the trackers' state store in this generation. */
+    public TopicSpec trackerChangelog() {
+        return new TopicSpec(
+                trackerGroup() + "-" + TRACKER_STORE + "-changelog",
+                partitions(),
+                Map.of(
+                        TopicConfig.CLEANUP_POLICY_CONFIG,
+                        TopicConfig.CLEANUP_POLICY_COMPACT,
+                        // Segments are small because Kafka compacts only closed segments, and a compacted changelog is
+                        // restored faster.
+                        TopicConfig.SEGMENT_BYTES_CONFIG,
+                        "67108864"));
     }
 
     /** Returns the specification of the Kafka topic {@code generations}. */
@@ -301,7 +359,7 @@ public record TopicCatalogue(
         return retention.multipliedBy(DELIVERY_RETENTION_FACTOR);
     }
 
-    /** Returns the specification of the Kafka topic for an edge's deliveries. The edge creates this topic itself. */
+    /** Returns the specification of the Kafka topic for an edge's deliveries. */
     public TopicSpec deliveriesOf(EdgeId edge) {
         return new TopicSpec(
                 deliveries(edge),
@@ -339,8 +397,34 @@ public record TopicCatalogue(
      * @param settings the settings with which the topic is created, and which {@code topics check} compares
      */
     public record TopicSpec(String name, int partitions, Map<String, String> settings) {
+
+        private static final Set<String> REQUIRED = Set.of(
+                TopicConfig.CLEANUP_POLICY_CONFIG,
+                TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+                TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
+                TopicConfig.RETENTION_MS_CONFIG);
+
         public TopicSpec {
             settings = Map.copyOf(settings);
+        }
+
+        /** Returns the settings without which Kafka would reject or delete records that Hereabouts needs. */
+        public SortedMap<String, String> required() {
+            SortedMap<String, String> required = new TreeMap<>(settings);
+            required.keySet().retainAll(REQUIRED);
+            return required;
+        }
+
+        /** Returns the settings that are not {@link #required}, such as those of segments and compaction. */
+        public SortedMap<String, String> tuning() {
+            SortedMap<String, String> tuning = new TreeMap<>(settings);
+            tuning.keySet().removeAll(REQUIRED);
+            return tuning;
+        }
+
+        /** Returns a specification of the same Kafka topic with other settings. */
+        public TopicSpec with(Map<String, String> other) {
+            return new TopicSpec(name, partitions, other);
         }
     }
 }

@@ -45,7 +45,7 @@ final class EntityWriter implements AutoCloseable {
         this.progress = progress;
         Map<String, Object> settings = kafka.producer("hereabouts-entities");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
-        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_FILTER_RECORD_BYTES);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_REQUEST_BYTES);
         this.producer = new KafkaProducer<>(settings);
     }
 

@@ -11,10 +11,12 @@ import io.hereabouts.schemas.kafka.PropertiesHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -23,6 +25,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,7 +59,7 @@ public final class WorldWriter implements AutoCloseable {
                 .assign(partitions);
         Map<String, Object> settings = kafka.producer("hereabouts-world");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
-        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_FILTER_RECORD_BYTES);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_REQUEST_BYTES);
         settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, topics.prefix() + "world");
         this.producer = new KafkaProducer<>(settings);
     }
@@ -114,16 +117,17 @@ public final class WorldWriter implements AutoCloseable {
         }
         ChangeSetHeader header = new ChangeSetHeader(EntitiesFeed.version(written.endOffsets()) + 1, changes.size());
         Map<TopicPartition, Long> offsets = new ConcurrentHashMap<>();
+        AtomicReference<@Nullable String> tooLarge = new AtomicReference<>();
         try {
             producer.beginTransaction();
             for (PhysicalEntity entity : changes.upserts().values()) {
                 byte[] value = Framing.encode(EntityRecords.toRecord(entity, header.version()));
                 ProducerRecord<byte[], byte[]> record = record(entity.id(), value, header);
                 PropertiesHeader.add(entity.properties(), record.headers());
-                send(record, offsets);
+                send(record, offsets, tooLarge);
             }
             for (EntityId id : changes.deletes()) {
-                send(record(id, null, header), offsets);
+                send(record(id, null, header), offsets, tooLarge);
             }
             commit();
             awaitVisible(offsets);
@@ -132,7 +136,7 @@ public final class WorldWriter implements AutoCloseable {
             throw new KafkaException("the world was not changed: another process has begun to change it; try again", e);
         } catch (KafkaException e) {
             abort(e);
-            throw e;
+            throw tooLarge.get() == null ? e : new KafkaException(tooLarge.get(), e);
         }
     }
 
@@ -179,9 +183,17 @@ public final class WorldWriter implements AutoCloseable {
         return record;
     }
 
-    private void send(ProducerRecord<byte[], byte[]> record, Map<TopicPartition, Long> offsets) {
+    private void send(
+            ProducerRecord<byte[], byte[]> record,
+            Map<TopicPartition, Long> offsets,
+            AtomicReference<@Nullable String> tooLarge) {
         var unused = producer.send(record, (ack, failure) -> {
-            // A failure is ignored here, because commitTransaction reports it.
+            // commitTransaction reports every failure, but does not say which record has caused it.
+            if (failure instanceof RecordTooLargeException) {
+                tooLarge.set("entity " + new String(record.key(), StandardCharsets.UTF_8) + " needs "
+                        + record.value().length + " bytes, which exceeds max.message.bytes of Kafka topic "
+                        + record.topic() + "; simplify its geometry, or keep the world model in PostGIS");
+            }
             if (failure == null) {
                 offsets.merge(new TopicPartition(ack.topic(), ack.partition()), ack.offset(), Math::max);
             }

@@ -32,6 +32,7 @@ import io.hereabouts.testkit.postgis.TestPostgis;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -45,6 +46,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.GeometryFactory;
 
 class EntitiesFeedIT {
 
@@ -85,6 +88,20 @@ class EntitiesFeedIT {
             }
             assertThatThrownBy(() -> EntityMirror.requirePartitions(kafka, wrong))
                     .hasMessageContaining("--set topics.partitions=3");
+        }
+    }
+
+    @Test
+    void shouldNameAnEntityThatIsTooLargeForKafka() throws Exception {
+        TopicCatalogue topics = topics("large.");
+        Coordinate[] points = new Coordinate[550_000];
+        Arrays.setAll(points, i -> new Coordinate(i * 1e-5, 0));
+        PhysicalEntity coast = new PhysicalEntity(
+                EntityId.of("coast"), new GeometryFactory().createLineString(points), NAMED.categories());
+
+        try (WorldWriter writer = WorldWriter.open(kafka, topics)) {
+            assertThatThrownBy(() -> writer.apply(ChangeSet.upsert(List.of(coast))))
+                    .hasMessageContainingAll("entity coast needs 88", "max.message.bytes", topics.entities());
         }
     }
 

@@ -1,0 +1,59 @@
+package io.hereabouts.router;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.errors.ErrorHandlerContext;
+import org.apache.kafka.streams.errors.ProductionExceptionHandler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drops a record that Kafka has rejected as too large. The record would otherwise stop the router again after every
+ * restart, and with it the deliveries to all edges. This happens to a dead letter, or to a delivery if the router may
+ * not {@linkplain EdgeTopics#accepts read the limit} beforehand. The class is public because Kafka Streams instantiates
+ * it. Thread-safe.
+ */
+public final class OversizedRecordHandler implements ProductionExceptionHandler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OversizedRecordHandler.class);
+    private static final String OWNER = "hereabouts.router.owner";
+
+    private record Owner(String deadLetters, RouterMetrics metrics) {}
+
+    private volatile @Nullable Owner owner;
+
+    /** Registers the handler, except with transactions, which cannot be committed after a rejected record. */
+    static void addTo(Properties settings, RouterConfig config, RouterMetrics metrics) {
+        if (config.guarantee() != RouterConfig.Guarantee.EXACTLY_ONCE) {
+            settings.put(StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG, OversizedRecordHandler.class);
+            settings.put(OWNER, new Owner(config.topics().deadLetters(), metrics));
+        }
+    }
+
+    @Override
+    public void configure(Map<String, ?> settings) {
+        owner = (Owner) settings.get(OWNER);
+    }
+
+    @Override
+    public Response handleError(ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception failure) {
+        if (!(failure instanceof RecordTooLargeException)) {
+            return failure instanceof RetriableException ? Response.retry() : Response.fail();
+        }
+        Owner router = requireNonNull(owner);
+        if (!record.topic().equals(router.deadLetters())) {
+            router.metrics().deliveryTooLarge();
+        }
+        LOG.error(
+                "Dropped a record that exceeds max.message.bytes of Kafka topic {}; see 'hereabouts topics check'",
+                record.topic());
+        return Response.resume();
+    }
+}
