@@ -8,6 +8,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 
 /** Locks a data directory, because two processes in it would corrupt each other's Kafka log or state store. */
 final class DataDirectoryLock implements AutoCloseable {
@@ -21,10 +22,14 @@ final class DataDirectoryLock implements AutoCloseable {
     /**
      * Creates the directory if necessary, and locks it.
      *
-     * @throws IOException if another process has locked the directory, or it cannot be created or written; the message
-     *     names the setting to change
+     * @throws IOException if another process has locked the directory, it cannot be created or written, or its disk is
+     *     full; the message names the setting to change
      */
     static DataDirectoryLock acquire(Path directory) throws IOException {
+        Optional<String> full = DiskSpace.ofData(directory);
+        if (full.isPresent()) {
+            throw new IOException(full.get());
+        }
         FileChannel channel = open(directory);
         if (!isLocked(channel)) {
             return new DataDirectoryLock(channel);

@@ -25,11 +25,18 @@ final class EdgeIds {
         }
         Path file = directory.resolve("edge-id");
         if (!Files.exists(file)) {
-            Files.createDirectories(directory);
-            // The file is written under another name and then moved, so that a crash cannot leave an empty id.
-            Path fresh = Files.createTempFile(directory, "edge-id", null);
-            Files.writeString(fresh, "edge-" + UUID.randomUUID(), StandardOpenOption.SYNC);
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            try {
+                Files.createDirectories(directory);
+                // The file is written under another name and then moved, so that a crash cannot leave an empty id.
+                Path fresh = Files.createTempFile(directory, "edge-id", null);
+                Files.writeString(fresh, "edge-" + UUID.randomUUID(), StandardOpenOption.SYNC);
+                Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            } catch (IOException e) {
+                throw new IOException(
+                        "cannot write " + file.toAbsolutePath() + ": " + e
+                                + "; set edge.id, or another 'data' directory",
+                        e);
+            }
         }
         return EdgeId.of(Files.readString(file).strip());
     }
