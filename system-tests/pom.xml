@@ -110,11 +110,11 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Installs MQTT.js, which the end-to-end tests use as a client. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Installs MQTT.js, which the end-to-end tests use as a client. -->
             <id>mqtt-js</id>
             <phase>pre-integration-test</phase>
             <goals>
@@ -129,6 +129,28 @@
                 <argument>--no-audit</argument>
                 <argument>--no-fund</argument>
                 <argument>--silent</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Copies the jars of Kafka 3.9 to target/kafka-3, for RestrictedKafkaIT. -->
+            <id>kafka-3</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${skipITs}</skip>
+              <executable>${maven.home}/bin/mvn</executable>
+              <arguments>
+                <argument>--batch-mode</argument>
+                <argument>--quiet</argument>
+                <argument>--file=src/test/kafka-3/pom.xml</argument>
+                <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                <argument>-DoutputDirectory=${project.build.directory}/kafka-3</argument>
+                <argument>-Dmdep.stripVersion</argument>
+                <argument>-Dmdep.prependGroupId</argument>
+                <argument>dependency:copy-dependencies</argument>
               </arguments>
             </configuration>
           </execution>

@@ -1,0 +1,266 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.launcher.Wiring;
+import io.hereabouts.launcher.WorldSource;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.RemovalPhase;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.avro.EdgeRemoval;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.tracker.Tracker;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the whole system on a {@link RestrictedKafka}. Its Kafka topics and ACLs are exactly those that {@code topics
+ * plan} prints, so the system may not create topics.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RestrictedKafkaIT {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final String TRACKER_FILE =
+            "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: 'fleet/#'}}";
+
+    private final Started started = new Started();
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private Path directory;
+    private RestrictedKafka kafka;
+    private Admin team;
+    private EmbeddedStack stack;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        kafka = started.add(new RestrictedKafka(directory.resolve("kafka")));
+        team = started.add(Admin.create(KafkaConnection.to(kafka.teamServers()).base("team")));
+        CommandResult refused = run(kafka.asUser(), "topics init");
+        assertThat(refused.err()).contains("not authorized", "prefix 'hereabouts.'", "'hereabouts topics plan'");
+
+        kafka.runScript(succeed("topics plan --edge one,idle --source in --sink out"));
+        kafka.runScript("for topic in in out; do kafka-topics.sh \"$@\" --create --topic $topic --partitions 1; done");
+
+        SampleWorld.write(directory);
+        succeed("world import " + path("world.geojson") + " --category-property kind");
+        Files.writeString(directory.resolve("tracker.yaml"), TRACKER_FILE);
+        stack = started.add(EmbeddedStack.launch(
+                settings(kafka.asUser(), "edge.id", "one", "tracker.file", path("tracker.yaml"), "edge.expiry", "30s"),
+                meters));
+        stack.startTracker(meters);
+        stack.startConsole(meters);
+    }
+
+    @AfterAll
+    void stop() {
+        started.close();
+    }
+
+    @Test
+    @Order(1)
+    void shouldDeliverALargeMessageToANeighborhood() throws Exception {
+        String large = "x".repeat(1_500_000);
+        try (MqttTestClient client =
+                MqttTestClient.create(stack.mqttPort(), "large").startSession(60)) {
+            String near = Files.readString(directory.resolve("near.json")).replace('\n', ' ');
+            client.subscribe("traffic/#", MqttQos.AT_LEAST_ONCE, "neighborhood", near);
+
+            client.publish("traffic/now", MqttQos.AT_LEAST_ONCE, "outside", "entity", "d2");
+            client.publish("traffic/now", MqttQos.AT_LEAST_ONCE, large, "entity", "d1");
+
+            await().atMost(TIMEOUT).until(() -> client.payloads().equals(List.of(large)));
+        }
+    }
+
+    @Test
+    @Order(2)
+    void shouldOnlyWarnOfTheMissingTuning() {
+        CommandResult check = run(kafka.asUser(), "topics check");
+
+        assertThat(check.code()).as(check.out()).isZero();
+        assertThat(check.out()).contains("all Kafka topics are usable");
+        assertThat(check.err())
+                .containsPattern("warning: hereabouts.deliveries.idle, hereabouts.deliveries.one: segment.bytes is")
+                .doesNotContain("not checked");
+        assertThat(succeed("doctor -p " + stack.mqttPort())).containsPattern("ok +topics +14 exist");
+    }
+
+    @Test
+    @Order(3)
+    void shouldBringARecordFromASourceToASink() throws Exception {
+        Files.writeString(directory.resolve("keyed.json"), "{\"entity\": \"{kafka.key}\", \"topic\": \"own/kafka\"}");
+        Files.writeString(directory.resolve("records"), "d1={\"n\": 1}\n");
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            StringWriter out = new StringWriter();
+            for (String command : List.of(
+                    "sink --to out -t own/kafka -p " + stack.mqttPort(),
+                    "source --from in --mapping " + path("keyed.json"))) {
+                threads.execute(() -> CommandResult.of(out, out, arguments(kafka.asUser(), command)));
+            }
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(out.toString()).contains("sink ready", "source ready"));
+
+            kcat("-P -t in -K= -l " + path("records"));
+
+            assertThat(kcat("-C -t out -K= -c1")).isEqualTo("d1={\"n\": 1}");
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    @Order(4)
+    void shouldSayWhichKafkaTopicAnUnplannedEdgeLacks() throws Exception {
+        Wiring wiring = stack.wiring();
+
+        assertThatThrownBy(() -> Edge.launch(wiring.edge(EdgeId.of("unplanned")), new SimpleMeterRegistry()))
+                .hasMessageContainingAll("hereabouts.deliveries.unplanned", "not authorized", "topics plan");
+    }
+
+    @Test
+    @Order(5)
+    void shouldKeepTheKafkaTopicOfAnExpiredEdgeBecauseItCouldNotBeCreatedAgain() throws Exception {
+        EdgeId idle = EdgeId.of("idle");
+        try (EdgesLog log =
+                new EdgesLog(stack.wiring().kafka(), "test", stack.wiring().topics())) {
+            log.write(Keys.edgeRemoval(idle), Framing.encode(new EdgeRemoval(RemovalPhase.DELETING.name(), "host")));
+        }
+
+        await().atMost(TIMEOUT)
+                .until(() -> meters.get("hereabouts.resolver.edges")
+                                .tag("outcome", "removed")
+                                .counter()
+                                .count()
+                        == 1);
+        assertThat(topicNames()).contains("hereabouts.deliveries.idle");
+    }
+
+    @Test
+    @Order(6)
+    void shouldExpandPartitionsWithTheTrackersState() throws Exception {
+        try (MqttTestClient van = MqttTestClient.connected(stack.mqttPort(), "van")) {
+            van.subscribe("$hereabouts/events/#", MqttQos.AT_LEAST_ONCE);
+            van.publish("fleet/1", MqttQos.AT_LEAST_ONCE, "{}", "entity", "van/1", "location", "geo:52.5,13.5");
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(van.payloads())
+                    .singleElement()
+                    .asString()
+                    .contains("\"enter\""));
+
+            assertThat(run(kafka.asUser(), "topics expand --partitions 3").err())
+                    .contains("not authorized", "hereabouts.publications", "topics plan --expand-to");
+            kafka.runScript(succeed("topics plan --expand-to 3"));
+            succeed("topics expand --partitions 3 --timeout 60");
+
+            van.publish("fleet/1", MqttQos.AT_LEAST_ONCE, "{}", "entity", "van/1", "location", "geo:52.5,15.5");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(van.payloads()).last().asString().contains("\"exit\""));
+        }
+        assertThat(succeed("topics plan")).contains("--topic hereabouts.publications.g2 --partitions 3 ");
+    }
+
+    @Test
+    @Order(7)
+    void shouldCreateNoKafkaTopicIfThePolicyRefusesARequiredSetting() throws Exception {
+        CommandResult init = run(kafka.asTeam(), "topics init --set topics.prefix=long. --set topics.retention=8d");
+
+        assertThat(init.code()).isEqualTo(1);
+        assertThat(init.err()).contains("long.publications", "the policy forbids such a high retention.ms");
+        assertThat(topicNames()).noneMatch(name -> name.startsWith("long."));
+    }
+
+    @Test
+    @Order(8)
+    void shouldLeaveOutRefusedTuningIfItMayCreateTopics() throws Exception {
+        CommandResult init = run(kafka.asTeam(), "topics init --set topics.prefix=own. --edge one");
+
+        assertThat(init.code()).as(init.err()).isZero();
+        assertThat(init.err())
+                .contains("warning: own.deliveries.one: created without segment.bytes=134217728, which Kafka refuses")
+                .contains("created own.tracker-entities-changelog");
+
+        team.deleteTopics(List.of("own.tracker-entities-changelog")).all().get();
+        Wiring wiring = Wiring.of(settings(kafka.asTeam(), "topics.prefix", "own."));
+        try (WorldSource world = WorldSource.open(wiring.settings(), wiring, TIMEOUT);
+                Tracker tracker = Tracker.launch(wiring.tracker(), world.world(), new SimpleMeterRegistry())) {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(tracker.notReady()).isEmpty());
+        }
+    }
+
+    private Set<String> topicNames() throws Exception {
+        return team.listTopics().names().get();
+    }
+
+    private String kcat(String arguments) {
+        String command = "timeout 60 kcat -q -b " + kafka.teamServers() + " " + arguments;
+        return Command.run(List.of(command.split(" ", -1))).requireSuccess();
+    }
+
+    private String path(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    private StackSettings settings(Map<String, String> connection, String... keysAndValues) throws Exception {
+        Map<String, String> settings = new HashMap<>(connection);
+        settings.putAll(Map.of("topics.partitions", "2", "mqtt.port", "0", "console.port", "0"));
+        settings.put("data", Files.createTempDirectory(directory, "data").toString());
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            settings.put(keysAndValues[i], keysAndValues[i + 1]);
+        }
+        return Settings.load(Optional.empty(), settings, Map.of());
+    }
+
+    /** Runs a command as the Kafka user {@code hereabouts}, and returns its standard output. */
+    private String succeed(String command) {
+        CommandResult result = run(kafka.asUser(), command);
+        assertThat(result.code()).as(result.out() + result.err()).isZero();
+        return result.out();
+    }
+
+    private static CommandResult run(Map<String, String> connection, String command) {
+        return CommandResult.of(arguments(connection, command));
+    }
+
+    private static String[] arguments(Map<String, String> connection, String command) {
+        List<String> arguments = new ArrayList<>(List.of(command.split(" ", -1)));
+        arguments.add("--set=topics.partitions=2");
+        connection.forEach((key, value) -> arguments.add("--set=" + key + "=" + value));
+        return arguments.toArray(String[]::new);
+    }
+}
