@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A Kafka 3.9 broker as another team would run it, with ACLs and a {@linkplain RestrictedKafkaMain.Policy topic policy}.
- * The Kafka user {@code hereabouts} has no rights at first. Not thread-safe.
+ * A Kafka 3.9 broker as another team would run it, with ACLs and a {@linkplain RestrictedKafkaMain.Policy topic
+ * policy}. The Kafka user {@code hereabouts} has no rights at first. Not thread-safe.
  */
 final class RestrictedKafka implements AutoCloseable {
 

@@ -36,8 +36,8 @@ public final class RestrictedKafkaMain {
     private RestrictedKafkaMain() {}
 
     /**
-     * A topic policy like that of a managed service. It allows no settings of segments or compaction, records of at most
-     * 8 MiB, and a retention of at most 7 days.
+     * A topic policy like that of a managed service. It allows no settings of segments or compaction, records of at
+     * most 8 MiB, and a retention of at most 7 days.
      */
     public static final class Policy implements CreateTopicPolicy, AlterConfigPolicy {
 

@@ -10,8 +10,8 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Prepares the changelog of the trackers' state store. Kafka Streams would create it too, but gives up if a topic policy
- * refuses its tuning, and accepts an existing changelog that is not compacted.
+ * Prepares the changelog of the trackers' state store. Kafka Streams would create it too, but gives up if a topic
+ * policy refuses its tuning, and accepts an existing changelog that is not compacted.
  */
 final class TrackerChangelog {
 

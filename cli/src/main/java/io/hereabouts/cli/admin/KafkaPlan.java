@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The Kafka topics and ACLs that those who run Kafka must create for Hereabouts. The names of the fields are the keys of
- * {@code topics plan --json}. Immutable.
+ * The Kafka topics and ACLs that those who run Kafka must create for Hereabouts. The names of the fields are the keys
+ * of {@code topics plan --json}. Immutable.
  *
  * @param principal the Kafka user of Hereabouts, such as {@code User:hereabouts}
  */

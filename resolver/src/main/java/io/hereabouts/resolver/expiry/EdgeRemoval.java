@@ -233,8 +233,8 @@ final class EdgeRemoval implements AutoCloseable {
     }
 
     /**
-     * Deletes the Kafka topic of an edge's deliveries. The topic is kept if this Kafka user may not delete it, or may not
-     * create it again, because the edge could then never return. Retention deletes the records of such a topic.
+     * Deletes the Kafka topic of an edge's deliveries. The topic is kept if this Kafka user may not delete it, or may
+     * not create it again, because the edge could then never return. Retention deletes the records of such a topic.
      *
      * @return false if the Kafka topic is kept
      */

@@ -322,8 +322,8 @@ public final class TopicAdmin implements AutoCloseable {
     }
 
     /**
-     * Explains a failed probe. If too few replicas are the cause, also deletes the new Kafka topics, so that they can be
-     * created again with more replicas. This is not refused beforehand, because newer brokers accept such writes.
+     * Explains a failed probe. If too few replicas are the cause, also deletes the new Kafka topics, so that they can
+     * be created again with more replicas. This is not refused beforehand, because newer brokers accept such writes.
      */
     private TopicRefusedException unwritable(String topic, ExecutionException failure, List<String> created)
             throws InterruptedException {
