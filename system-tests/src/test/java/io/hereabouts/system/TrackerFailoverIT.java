@@ -76,7 +76,7 @@ class TrackerFailoverIT {
                 SELECT *, 'enter' AS word FROM (TABLE inside EXCEPT TABLE shifted) entering
                 UNION ALL SELECT *, 'exit' FROM (TABLE shifted EXCEPT TABLE inside) leaving)
             SELECT bus, concat_ws(' ', extract(epoch FROM time)::bigint, word, id) FROM event JOIN fix USING (bus, n)
-            ORDER BY n, split_part(id, '/', 1), word DESC, id COLLATE "C"
+            ORDER BY n, word DESC, id COLLATE "C"
             """;
 
     private final Started started = new Started();
