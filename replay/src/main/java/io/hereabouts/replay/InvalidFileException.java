@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Thrown when a file does not fit the mapping. All files are checked before the replay begins, so nothing has been
- * sent.
+ * Thrown when a file does not fit the mapping, or no file can be read. All files are checked before the replay begins,
+ * so nothing has been sent.
  */
-public final class InvalidFileException extends IOException {
+public class InvalidFileException extends IOException {
 
     private static final long serialVersionUID = 1L;
 

@@ -11,7 +11,6 @@ import io.hereabouts.runtime.table.Names;
 import io.hereabouts.runtime.table.TableSample;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -23,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A mapping that was guessed from the first rows of a CSV or NDJSON file. Immutable.
@@ -33,8 +35,10 @@ import java.util.stream.Collectors;
  */
 public record MappingGuess(String json, List<String> doubts) {
 
+    private static final Pattern JSON_ARRAY = Pattern.compile("\\s*+\\[\\s*+\\{");
+
     /**
-     * Guesses a mapping from the first rows of a file, which may be gzipped.
+     * Guesses a mapping from the first rows of a file, which may be gzipped or zipped.
      *
      * @param zone the time zone to assume for times without an offset
      * @throws InvalidFileException if no column seems to contain times, or the file is GPX, which needs no mapping
@@ -58,7 +62,10 @@ public record MappingGuess(String json, List<String> doubts) {
         if (distinctRows(table, used) < 0.99 * distinctRows(table, table.columns())) {
             doubts.add("Different rows have the same entity and time. Check whether \"entity\" needs a second column.");
         }
-        putTime(mapping.putObject("time"), time, zone, doubts);
+        // AIS, which identifies ships by their MMSI, is recorded in UTC.
+        boolean isUtc = table.named("utc gmt").anyMatch(time.columns()::contains)
+                || table.named("mmsi").anyMatch(used::contains);
+        putTime(mapping.putObject("time"), time, time.isLocal() && !isUtc ? zone : null, doubts);
         table.lonLat().ifPresent(columns -> {
             mapping.putObject("location")
                     .put("lon", columns.lon().strip())
@@ -73,7 +80,7 @@ public record MappingGuess(String json, List<String> doubts) {
                 .filter(column -> !used.contains(column))
                 .toList();
         // A payload needs at least one column, so all columns are used if no other is left.
-        putPayload(mapping.putObject("payload"), others.isEmpty() ? table.columns() : others);
+        putPayload(mapping.putObject("payload"), others.isEmpty() ? table.columns() : others, notation.has("format"));
         mapping.setAll(notation);
 
         String json = format(mapping);
@@ -97,16 +104,18 @@ public record MappingGuess(String json, List<String> doubts) {
      * {@code notation}.
      */
     private static TableSample sample(Path file, ObjectNode notation) throws IOException {
-        try (InputStream raw = Files.newInputStream(file);
-                InputStream in = ByteLines.unpacked(raw)) {
+        try (InputStream in = PackedFile.open(file)) {
             String head = new String(in.readNBytes(TableSample.MAX_BYTES), UTF_8).replace("\uFEFF", "");
             if (head.stripLeading().startsWith("{")) {
                 notation.put("format", "ndjson");
                 return jsonSample(head);
             }
+            if (JSON_ARRAY.matcher(head).lookingAt()) {
+                throw new InvalidFileException(
+                        file, "is a JSON array, expected one object on each line; convert it with: jq -c '.[]'");
+            }
         }
-        try (InputStream raw = Files.newInputStream(file);
-                InputStream in = ByteLines.unpacked(raw)) {
+        try (InputStream in = PackedFile.open(file)) {
             CsvSample csv = CsvSample.read(in, null, null);
             if (csv.separator() != ',') {
                 notation.put("separator", String.valueOf(csv.separator()));
@@ -143,13 +152,17 @@ public record MappingGuess(String json, List<String> doubts) {
     /**
      * Adds all fields of a JSON object to a row. The column of a top-level field is its name, and the column of a
      * nested field is its JSON Pointer (RFC 6901). A top-level name that begins with a slash is also written as a
-     * pointer, because the name itself would be mistaken for one.
+     * pointer, because the name itself would be mistaken for one. Each number of a GeoJSON position is a column.
      */
     private static void flatten(String parent, JsonNode object, Map<String, String> row) {
         object.forEachEntry((name, value) -> {
             String pointer = parent + "/" + name.replace("~", "~0").replace("/", "~1");
             if (value.isObject()) {
                 flatten(pointer, value, row);
+            } else if (name.equals("coordinates") && value.path(1).isNumber()) {
+                for (int i = 0; i < value.size(); i++) {
+                    row.put(pointer + "/" + i, value.get(i).asText());
+                }
             } else {
                 row.put(
                         parent.isEmpty() && !name.startsWith("/") ? name : pointer,
@@ -172,19 +185,23 @@ public record MappingGuess(String json, List<String> doubts) {
                     .put("topic", "readings/{file}");
             return column;
         }
+        if (table.named("name").anyMatch(column.get()::equals)) {
+            doubts.add("Check \"entity\": no id was recognized, and entities with the same name become one entity.");
+        }
         String id = "{" + column.get().strip() + "}";
         String prefix = table.idPrefix(column.get(), noun);
         mapping.put("entity", prefix + id).put("topic", (prefix.isEmpty() ? noun + "/" : prefix) + id);
         return column;
     }
 
-    private static void putTime(ObjectNode json, TimeGuess time, ZoneId zone, List<String> doubts) {
+    /** Adds the time's keys to the mapping. {@code zone} is null if the times need no assumption about their zone. */
+    private static void putTime(ObjectNode json, TimeGuess time, @Nullable ZoneId zone, List<String> doubts) {
         time.columns().stream().map(String::strip).forEach(json.putArray("columns")::add);
         json.put("format", time.format());
         if (!time.format().startsWith("epoch")) {
-            json.put("zone", time.isLocal() ? zone.getId() : "UTC");
+            json.put("zone", zone == null ? "UTC" : zone.getId());
         }
-        if (time.isLocal()) {
+        if (zone != null) {
             doubts.add("The times have no offset from UTC. Check \"zone\": " + zone + " is only this computer's zone.");
         }
         if (time.isAmbiguous()) {
@@ -192,19 +209,46 @@ public record MappingGuess(String json, List<String> doubts) {
         }
     }
 
-    /**
-     * Adds the payload's columns to the mapping. If several nested fields have the same name, only the first is
-     * included, because they would have the same key in the payload.
-     */
-    private static void putPayload(ObjectNode json, List<String> columns) {
-        Set<String> keys = new HashSet<>();
-        columns.stream()
-                .map(String::strip)
-                .filter(column -> keys.add(PayloadForm.Json.key(column)))
-                .forEach(json.putArray("columns")::add);
-        if (!keys.contains("time")) {
+    private static void putPayload(ObjectNode json, List<String> columns, boolean isJson) {
+        List<String> stripped = columns.stream().map(String::strip).toList();
+        List<String> fields = isJson ? withDistinctKeys(stripped) : stripped;
+        fields.forEach(json.putArray("columns")::add);
+        if (fields.stream().map(PayloadForm.Json::key).noneMatch("time"::equals)) {
             json.put("time", "time");
         }
+    }
+
+    /**
+     * Replaces a nested field by the object that contains it, if the field's name alone would be ambiguous or
+     * meaningless as a key of the payload. For example, {@code /free/value} and {@code /total/value} become
+     * {@code free} and {@code total}.
+     */
+    private static List<String> withDistinctKeys(List<String> columns) {
+        Map<String, Long> uses =
+                columns.stream().collect(Collectors.groupingBy(PayloadForm.Json::key, Collectors.counting()));
+        Set<String> lifted = new LinkedHashSet<>();
+        for (String column : columns) {
+            String key = PayloadForm.Json.key(column);
+            boolean isUnclear = uses.getOrDefault(key, 0L) > 1 || key.matches("value|\\d");
+            lifted.add(isUnclear ? parent(column).orElse(column) : column);
+        }
+        List<String> outermost = lifted.stream()
+                .filter(column -> Stream.iterate(
+                                parent(column), Optional::isPresent, each -> parent(each.orElseThrow()))
+                        .flatMap(Optional::stream)
+                        .noneMatch(lifted::contains))
+                .toList();
+        return outermost.equals(columns) ? columns : withDistinctKeys(outermost);
+    }
+
+    /** Returns the column of the object or array that contains a nested field, or empty for a top-level field. */
+    private static Optional<String> parent(String column) {
+        int last = column.lastIndexOf('/');
+        if (!column.startsWith("/") || last == 0) {
+            return Optional.empty();
+        }
+        String pointer = column.substring(0, last);
+        return Optional.of(pointer.matches("/[^/~]+") ? pointer.substring(1) : pointer);
     }
 
     private static String format(ObjectNode mapping) {

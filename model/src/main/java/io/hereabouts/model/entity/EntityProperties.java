@@ -48,6 +48,10 @@ public record EntityProperties(Map<String, String> values) {
      */
     private static final Pattern COMPOUND_NAME = Pattern.compile("[^:]*(?:[ _-](?i:name)|\\p{Ll}Name)");
 
+    /** Matches keys that usually name the entity's surroundings or owner, or give a secondary name. */
+    private static final Pattern SECONDARY_NAME = Pattern.compile("(?i)(city|town|district|county|region|province|state"
+            + "|country|street|agency|operator|owner|alt|old|file)[ _-]?name");
+
     public EntityProperties {
         Map<String, String> kept = new HashMap<>();
         int characters = 0;
@@ -77,16 +81,19 @@ public record EntityProperties(Map<String, String> values) {
      *
      * <p>The result is the value of the first of these properties that exists, ignoring case: {@code name},
      * {@code title}, {@code label}, or a property whose last word is "name", such as {@code stop_name} or
-     * {@code siteName}. Among several properties of that last kind, the first key in sort order is used.
+     * {@code siteName}. Among several properties of that last kind, the first key in sort order is used, but keys
+     * such as {@code city_name} and {@code owner_name} come last. A property that is only white space is ignored.
      *
      * @return empty if there is no such property
      */
     public Optional<String> displayName() {
-        if (values.containsKey("name")) {
-            return Optional.of(values.get("name"));
+        String name = values.getOrDefault("name", "");
+        if (!name.isBlank()) {
+            return Optional.of(name);
         }
         return values.keySet().stream()
-                .filter(key -> precedence(key) >= 0)
+                .filter(key ->
+                        precedence(key) >= 0 && !values.getOrDefault(key, "").isBlank())
                 .min(Comparator.comparingInt(EntityProperties::precedence).thenComparing(Comparator.naturalOrder()))
                 .map(values::get);
     }
@@ -97,7 +104,10 @@ public record EntityProperties(Map<String, String> values) {
         if (NAMING_PROPERTIES.contains(lower)) {
             return NAMING_PROPERTIES.indexOf(lower);
         }
-        return lower.endsWith("name") && COMPOUND_NAME.matcher(key).matches() ? NAMING_PROPERTIES.size() : -1;
+        if (!lower.endsWith("name") || !COMPOUND_NAME.matcher(key).matches()) {
+            return -1;
+        }
+        return NAMING_PROPERTIES.size() + (SECONDARY_NAME.matcher(key).matches() ? 1 : 0);
     }
 
     /** Returns a copy of the properties, sorted by name. */

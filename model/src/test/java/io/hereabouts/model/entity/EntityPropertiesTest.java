@@ -14,7 +14,9 @@ class EntityPropertiesTest {
         Map<String, String> values = new HashMap<>(Map.of("noname", "yes", "source:alt_name", "survey"));
         assertThat(new EntityProperties(values).displayName()).isEmpty();
 
-        for (String better : List.of("stop_name", "siteName", "Customer Name", "label", "Title", "NAME", "name")) {
+        values.put("name", " ");
+        for (String better :
+                List.of("city_name", "stop_name", "siteName", "Customer Name", "label", "Title", "NAME", "name")) {
             values.put(better, "value of " + better);
             assertThat(new EntityProperties(values).displayName()).contains("value of " + better);
         }

@@ -35,10 +35,15 @@ public final class Names {
 
     /**
      * Splits the name of a column into words in lower case and without accents. For example, {@code LÄNGE (WGS84)}
-     * gives {@code lange}, {@code wgs} and {@code 84}. If the name is a JSON Pointer, only its last segment is used.
+     * gives {@code lange}, {@code wgs} and {@code 84}. If the name is a JSON Pointer, only its last segment is used,
+     * or the segment before a last segment {@code value}, as in NGSI's {@code /dateObserved/value}.
      */
     static List<String> words(String column) {
-        String name = column.startsWith("/") ? column.substring(column.lastIndexOf('/') + 1) : column;
+        String name = column;
+        if (column.startsWith("/")) {
+            String pointer = column.replaceFirst("(?<=.)/value$", "");
+            name = pointer.substring(pointer.lastIndexOf('/') + 1);
+        }
         String plain = Normalizer.normalize(name, Normalizer.Form.NFD).replaceAll("\\p{M}", "");
         return WORD_BOUNDARY
                 .splitAsStream(plain)

@@ -1,11 +1,15 @@
 package io.hereabouts.runtime.table;
 
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.text.Decimals;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +29,8 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
 
     private static final Pattern WKT =
             Pattern.compile("(?i)(SRID=\\d+;)?\\s*+(MULTI)?(POINT|LINESTRING|POLYGON)[\\sZM]*+\\(");
+    private static final Pattern GEOJSON = Pattern.compile("(?s)\\{.*\"coordinates\"");
+    private static final Pattern FIRST_COORDINATE = Pattern.compile("(?s)(.*[./])?coordinates[./]0");
     private static final Pattern DECIMAL_COMMA = Pattern.compile("[+-]?\\d+,\\d+");
     private static final Pattern DATE_OR_TIME = Pattern.compile("\\d{1,4}[-./:]\\d\\d?[-./:]\\d|\\d{9}");
     private static final Pattern DIGITS = Pattern.compile("\\d+");
@@ -34,7 +40,16 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
      * than, for example, the id of its route or trip.
      */
     private static final String PUBLISHERS =
-            "entity vehicle veh device sensor detector tracker asset station bus vessel mmsi imei";
+            "entity vehicle veh device sensor detector tracker asset bike scooter truck ship station bus vessel";
+
+    /** Words for vehicles that identify one only in names such as {@code bike_id}. A column {@code bike} is a count. */
+    private static final String COUNTED = "bike scooter truck ship";
+
+    /** The names of identifiers that are unique worldwide: those of ships and of modems. */
+    private static final String GLOBAL_IDS = "mmsi imei";
+
+    /** Words that turn the id of an entity into the id of a group, as in {@code vehicle_type_id}. */
+    private static final String GROUPS = "type class model group status";
 
     private static final String IDS = "id uuid guid key fid gid objectid code ref nr number";
 
@@ -47,11 +62,7 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
 
         /** Returns whether the name of each column suggests the other coordinate. */
         public boolean seemsSwapped() {
-            return suggests(lon, LATITUDES) && suggests(lat, LONGITUDES) && !suggests(lon, LONGITUDES);
-        }
-
-        private static boolean suggests(String column, String words) {
-            return Names.words(column).stream().anyMatch(word -> isAmong(word, words));
+            return hasWord(lon, LATITUDES) && hasWord(lat, LONGITUDES) && !hasWord(lon, LONGITUDES);
         }
     }
 
@@ -62,20 +73,30 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
 
     /**
      * Finds the columns with the coordinates of a point. Columns with projected coordinates, such as easting and
-     * northing, are found too, so that the caller can explain why they cannot be used.
+     * northing, are found too, so that the caller can explain why they cannot be used. The numbers of an array
+     * named {@code coordinates} are taken in the order of GeoJSON.
      */
     public Optional<LonLat> lonLat() {
         Optional<String> lon = numeric(LONGITUDES);
         Optional<String> lat = numeric(LATITUDES);
         return lon.isEmpty() || lat.isEmpty() || lon.equals(lat)
-                ? Optional.empty()
+                ? columns.stream()
+                        .filter(FIRST_COORDINATE.asMatchPredicate())
+                        .map(first -> new LonLat(first, first.replaceFirst("0$", "1")))
+                        .findFirst()
                 : Optional.of(new LonLat(lon.get(), lat.get()));
     }
 
-    /** Finds a column that contains geometries in well-known text (WKT), by its values and regardless of its name. */
+    /**
+     * Finds a column that contains geometries in well-known text (WKT) or GeoJSON, by its values and regardless of its
+     * name.
+     */
     public Optional<String> wkt() {
         return columns.stream()
-                .filter(column -> mostly(column, value -> WKT.matcher(value).lookingAt()))
+                .filter(column -> mostly(
+                        column,
+                        value -> WKT.matcher(value).lookingAt()
+                                || GEOJSON.matcher(value).lookingAt()))
                 .findFirst();
     }
 
@@ -85,13 +106,18 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
      * accepted if it has more than half as many distinct values as there are rows.
      */
     public Optional<String> uniqueId() {
-        List<String> candidates = Stream.concat(
-                        named(IDS + " " + PUBLISHERS).filter(this::mayIdentify),
+        List<String> candidates = Stream.of(
+                        plainId(),
+                        publisherIds().filter(column -> hasWord(column, "id")),
+                        named(IDS).filter(this::mayIdentify),
+                        publisherIds(),
                         named("name").filter(column -> values(column).noneMatch(value -> value.contains(" "))))
+                .flatMap(each -> each)
+                .distinct()
                 .toList();
         return Stream.of(1.0, 0.9)
-                .flatMap(share -> candidates.stream()
-                        .filter(column -> values(column).distinct().count() >= Math.max(1, share * rows.size())))
+                .flatMap(share ->
+                        candidates.stream().filter(column -> distinct(column) >= Math.max(1, share * rows.size())))
                 .findFirst()
                 .or(() -> plainId().filter(column -> !repeats(column)).findFirst());
     }
@@ -105,7 +131,7 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
                 .anyMatch(column ->
                         mostly(column, value -> DATE_OR_TIME.matcher(value).lookingAt()));
         return hasTimes && uniqueId().isEmpty()
-                ? Stream.concat(named(PUBLISHERS).filter(this::mayIdentify), plainId())
+                ? Stream.concat(publisherIds(), plainId())
                         .filter(column -> isFilled(column) && repeats(column))
                         .findFirst()
                 : Optional.empty();
@@ -117,15 +143,71 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
 
     /** Returns whether a column has at most half as many distinct values as there are rows. */
     private boolean repeats(String column) {
-        return 2 * values(column).distinct().count() <= rows.size();
+        return 2 * distinct(column) <= rows.size();
     }
 
-    /** Finds the column with the entity id in a table of readings, which has many rows for each entity. */
+    /**
+     * Finds the column with the entity id in a table of readings, which has many rows for each entity. An id is
+     * preferred to a name, because two entities can have the same name. The exceptions are the id of something else,
+     * such as {@code route_id}, and a column {@code id} that seems to number the rows.
+     */
     public Optional<String> publisherId() {
-        return named(PUBLISHERS + " " + IDS + " name")
-                .filter(column -> mayIdentify(column) || Names.words(column).contains("name"))
+        List<String> names = named(PUBLISHERS)
+                .filter(column -> Names.words(column).contains("name") && isFilled(column))
+                .toList();
+        return Stream.of(
+                        publisherIds(),
+                        plainId().filter(id -> repeats(id) || names.stream().noneMatch(this::repeats)),
+                        names.stream(),
+                        named(IDS).filter(this::mayIdentify),
+                        named("name"))
+                .flatMap(candidates -> candidates)
                 .filter(this::isFilled)
                 .findFirst();
+    }
+
+    /** Returns the columns that seem to identify a device or a vehicle, with the best match first. */
+    private Stream<String> publisherIds() {
+        List<String> found = named(PUBLISHERS)
+                .filter(column -> hasWord(column, COUNTED) ? hasWord(column, IDS) : mayIdentify(column))
+                .toList();
+        // If there is a column "station_id", the column "station" is likely to contain names.
+        Set<List<String>> names = found.stream().map(Names::words).collect(Collectors.toSet());
+        Stream<String> ofPublishers = found.stream().filter(column -> !names.contains(Names.words(column + " id")));
+        return Stream.of(named(GLOBAL_IDS), columns.stream().filter("icao24"::equalsIgnoreCase), ofPublishers)
+                .flatMap(candidates -> candidates)
+                .filter(column -> !hasWord(column, GROUPS));
+    }
+
+    /**
+     * Finds the column that names the rows for people. A column is not considered if it is mostly blank, or if another
+     * column distinguishes at least twice as many rows, as {@code shop_name} does in comparison with
+     * {@code brand_name}. {@link EntityProperties#displayName} chooses among the remaining columns.
+     */
+    public Optional<String> nameColumn() {
+        List<String> filled = columns.stream()
+                .filter(column -> displayNameColumn(List.of(column)).isPresent())
+                .filter(column -> 2 * values(column).count() > rows.size())
+                .toList();
+        Optional<String> plain = displayNameColumn(columns).filter("name"::equalsIgnoreCase);
+        long most = filled.stream().mapToLong(this::distinct).max().orElse(0);
+        // A column that is simply called "name" yields only if it is mostly blank, and another column names most rows.
+        if (plain.isPresent() && (filled.contains(plain.get()) || 2 * most <= rows.size())) {
+            return plain;
+        }
+        return displayNameColumn(
+                filled.stream().filter(column -> 2 * distinct(column) > most).toList());
+    }
+
+    /** Returns the column that provides the display name of an entity that has all the given columns as properties. */
+    public static Optional<String> displayNameColumn(List<String> columns) {
+        Map<String, String> ownNames = new HashMap<>();
+        columns.forEach(column -> ownNames.put(column, column));
+        return new EntityProperties(ownNames).displayName();
+    }
+
+    private long distinct(String column) {
+        return values(column).distinct().count();
     }
 
     /**
@@ -140,8 +222,15 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
             return "";
         }
         List<String> words = Names.words(column);
-        boolean saysWhat = !words.isEmpty() && !isAmong(words.get(0), IDS + " name object osm");
-        return (saysWhat ? words.get(0) : noun) + "/";
+        return words.stream()
+                        .filter(word -> isAmong(word, GLOBAL_IDS))
+                        .findFirst()
+                        .or(() -> words.stream()
+                                .limit(1)
+                                .filter(word -> !isAmong(word, IDS + " name object osm"))
+                                .findFirst())
+                        .orElse(noun)
+                + "/";
     }
 
     /** Returns whether any column contains numbers with a decimal comma, such as {@code 13,4}. */
@@ -204,8 +293,11 @@ public record TableSample(List<String> columns, List<Map<String, String>> rows) 
      * {@code vehicle_id}, but not for {@code vehicle_count}.
      */
     private boolean mayIdentify(String column) {
-        List<String> words = Names.words(column);
-        return words.size() == 1 || words.stream().anyMatch(word -> isAmong(word, IDS));
+        return Names.words(column).size() == 1 || hasWord(column, IDS);
+    }
+
+    private static boolean hasWord(String column, String words) {
+        return Names.words(column).stream().anyMatch(word -> isAmong(word, words));
     }
 
     private Optional<String> numeric(String words) {
