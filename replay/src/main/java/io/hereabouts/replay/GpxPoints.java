@@ -54,9 +54,9 @@ final class GpxPoints implements Lines {
     /**
      * Starts to read a GPX file, and advances to its first track point.
      *
-     * @throws InvalidFileException if the file has no track point, or is not well-formed GPX up to the first
+     * @throws DamagedFileException if the file has no track point, or is not well-formed GPX up to the first
      */
-    static GpxPoints of(Path file, InputStream in) throws InvalidFileException {
+    static GpxPoints of(Path file, InputStream in) throws DamagedFileException {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
@@ -66,18 +66,18 @@ final class GpxPoints implements Lines {
                 xml.next();
             }
             if (!xml.getLocalName().equals("gpx")) {
-                throw new InvalidFileException(
+                throw new DamagedFileException(
                         file, "has the root element <" + xml.getLocalName() + ">, expected <gpx>");
             }
             GpxPoints points =
                     new GpxPoints(in, xml, level(FileColumns.bareName(file).replaceFirst("(?i)\\.gpx$", "")));
             if (!points.seekPoint()) {
-                throw new InvalidFileException(
+                throw new DamagedFileException(
                         file, "has no track point (<trkpt>); routes and waypoints are not replayed");
             }
             return points;
         } catch (XMLStreamException e) {
-            throw new InvalidFileException(file, describe(e));
+            throw new DamagedFileException(file, describe(e));
         }
     }
 

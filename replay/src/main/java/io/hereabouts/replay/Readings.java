@@ -6,6 +6,17 @@ import org.jspecify.annotations.Nullable;
 /** A stream of readings. Not thread-safe. */
 interface Readings extends AutoCloseable {
 
+    /** The stream without any reading. */
+    Readings NONE = new Readings() {
+        @Override
+        public @Nullable Reading next() {
+            return null;
+        }
+
+        @Override
+        public void close() {}
+    };
+
     /** Returns the next reading, or null at the end of the stream. */
     @Nullable
     Reading next() throws IOException;

@@ -1,6 +1,5 @@
 package io.hereabouts.replay;
 
-import io.hereabouts.replay.BadLineException.Kind;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,10 +36,10 @@ final class RejectFile implements AutoCloseable {
         return file;
     }
 
-    void add(Path file, Charset encoding, long line, Kind kind, String detail, byte[] text) throws IOException {
+    void add(Path file, Charset encoding, long line, String reason, String detail, byte[] text) throws IOException {
         try {
             quoted(file.toString().getBytes(encoding));
-            out.write(("," + line + "," + kind.tag() + ",").getBytes(encoding));
+            out.write(("," + line + "," + reason + ",").getBytes(encoding));
             quoted(detail.getBytes(encoding));
             out.write(',');
             quoted(text);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replays files as publications that are marked with the {@link ReplayedProperty}. It reads the rows, sorts them by
- * event time, and sends them to a sink at the configured pace. An invalid row is reported, counted and skipped. A
- * replay runs on the calling thread, and stops if that thread is interrupted.
+ * event time, and sends them to a sink at the configured pace. An invalid row is reported, counted and skipped, and so
+ * is the unreadable rest of a file. A replay runs on the calling thread, and stops if that thread is interrupted.
  */
 public final class Replay {
 
@@ -44,19 +44,16 @@ public final class Replay {
     /**
      * Replays all files, and waits until every publication has been acknowledged or rejected. Does not close the sink.
      *
-     * @throws InvalidFileException if a file does not fit the mapping; nothing has been sent
+     * @throws InvalidFileException if a file does not fit the mapping, or no file can be read; nothing has been sent
      * @throws IOException if the reject file cannot be created; nothing has been sent
-     * @throws ReplayFailedException if a file cannot be read to its end, the sink fails, or the thread is interrupted;
+     * @throws ReplayFailedException if the sink or a temporary file fails, or the thread is interrupted;
      *     the exception contains a report of the work until then
      */
     public static ReplayReport run(
             ReplayConfig config, PublicationSink sink, PaceClock clock, ReplayProgress progress, MeterRegistry metrics)
             throws IOException, ReplayFailedException {
         long begun = clock.nanoTime();
-        for (Path file : config.files()) {
-            RowReader.open(file, 0, config.mapping(), EventWindow.ALL, RowReader.Listener.NONE)
-                    .close();
-        }
+        checkFiles(config);
         try (RejectFile rejects = config.rejects() == null ? null : RejectFile.open(config.rejects())) {
             ReplayCounters counters = new ReplayCounters(progress, rejects, metrics);
             Replay replay = new Replay(config, sink, clock, progress, counters);
@@ -73,6 +70,21 @@ public final class Replay {
                 cause = e;
             }
             throw new ReplayFailedException("replay stopped: " + failure, replay.report(begun), cause);
+        }
+    }
+
+    private static void checkFiles(ReplayConfig config) throws IOException {
+        List<DamagedFileException> damaged = new ArrayList<>();
+        for (Path file : config.files()) {
+            try {
+                RowReader.open(file, 0, config.mapping(), EventWindow.ALL, RowReader.Listener.NONE)
+                        .close();
+            } catch (DamagedFileException e) {
+                damaged.add(e);
+            }
+        }
+        if (damaged.size() == config.files().size()) {
+            throw damaged.get(0);
         }
     }
 
@@ -104,7 +116,7 @@ public final class Replay {
         try (ReadingSort sort = new ReadingSort(config.sortMemory(), config.temporary())) {
             long count = 0;
             for (int i = 0; i < config.files().size(); i++) {
-                try (RowReader rows = open(i)) {
+                try (Readings rows = open(i)) {
                     for (Reading r = rows.next(); r != null; r = rows.next()) {
                         sort.add(r);
                         if (++count % SORTING_STEP == 0) {
@@ -119,8 +131,14 @@ public final class Replay {
         }
     }
 
-    private RowReader open(int index) throws IOException {
-        return RowReader.open(config.files().get(index), index, config.mapping(), config.window(), counters);
+    private Readings open(int index) throws IOException {
+        Path file = config.files().get(index);
+        try {
+            return RowReader.open(file, index, config.mapping(), config.window(), counters);
+        } catch (DamagedFileException e) {
+            counters.damaged(file, 1, e.problem());
+            return Readings.NONE;
+        }
     }
 
     private void sendAll(Readings readings) throws IOException, SinkFailedException, InterruptedException {

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,14 +56,24 @@ final class ReplayCounters implements RowReader.Listener {
 
     @Override
     public void badLine(Path file, Charset encoding, long line, BadLineException why, byte[] text) throws IOException {
-        String reason = why.kind().tag();
+        String detail = String.valueOf(why.getMessage());
+        reject(file, encoding, line, why.kind().tag(), detail, text);
+        progress.badLine(file, line, detail);
+    }
+
+    @Override
+    public void damaged(Path file, long line, String problem) throws IOException {
+        reject(file, StandardCharsets.UTF_8, line, ReplayReport.DAMAGED_FILE, problem, new byte[0]);
+        progress.damagedFile(file, problem);
+    }
+
+    private void reject(Path file, Charset encoding, long line, String reason, String detail, byte[] text)
+            throws IOException {
         badLines.merge(reason, 1L, Long::sum);
         metrics.counter("hereabouts.replay.bad.lines", "reason", reason).increment();
-        String detail = String.valueOf(why.getMessage());
         if (rejects != null) {
-            rejects.add(file, encoding, line, why.kind(), detail, text);
+            rejects.add(file, encoding, line, reason, detail, text);
         }
-        progress.badLine(file, line, detail);
     }
 
     @Override

@@ -19,6 +19,9 @@ public interface ReplayProgress {
      */
     default void badLine(Path file, long line, String reason) {}
 
+    /** Reports a file that is empty, truncated or malformed. Its rows before the damage are still published. */
+    default void damagedFile(Path file, String problem) {}
+
     /** Reports a warning about a row. The row is still published. */
     default void warning(Path file, long line, RowWarning warning) {}
 

@@ -39,6 +39,9 @@ public record ReplayReport(
         @Nullable Instant lastOutside,
         Duration took) {
 
+    /** The reason under which the unreadable rest of a file counts as one invalid line. */
+    static final String DAMAGED_FILE = "file";
+
     public ReplayReport {
         badLines = Map.copyOf(badLines);
         refused = Map.copyOf(refused);
@@ -48,6 +51,11 @@ public record ReplayReport(
     /** Returns the total number of invalid lines. */
     public long bad() {
         return sum(badLines);
+    }
+
+    /** Returns whether a file could not be read to its end. */
+    public boolean skippedDamagedFiles() {
+        return badLines.containsKey(DAMAGED_FILE);
     }
 
     /** Returns the total number of rejected publications. */

@@ -13,7 +13,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -59,15 +58,14 @@ final class RowReader implements Readings {
      * Opens a file, and reads its header if it has one.
      *
      * @param index the position of the file among the replayed files
-     * @throws InvalidFileException if a CSV file lacks a column that the mapping needs, or a GPX file is invalid
+     * @throws DamagedFileException if not even the first line or track point can be read
+     * @throws InvalidFileException if a CSV file lacks a column that the mapping needs
      */
     static RowReader open(Path file, int index, Mapping mapping, EventWindow window, Listener listener)
             throws IOException {
-        InputStream in = Files.newInputStream(file);
+        InputStream in = PackedFile.open(file);
         try {
-            Lines lines = mapping.formatOf(file) == LineFormat.GPX
-                    ? GpxPoints.of(file, ByteLines.unpacked(in))
-                    : ByteLines.of(in);
+            Lines lines = mapping.formatOf(file) == LineFormat.GPX ? GpxPoints.of(file, in) : ByteLines.of(in);
             return new RowReader(file, index, lines, mapping, window, listener);
         } catch (IOException | RuntimeException e) {
             in.close();
@@ -90,7 +88,7 @@ final class RowReader implements Readings {
     private List<String> firstLine() throws IOException {
         byte[] first = read();
         if (first == null) {
-            throw new InvalidFileException(file, "is empty, expected a line with the names of the columns");
+            throw new DamagedFileException(file, "is empty, expected a line with the names of the columns");
         }
         try {
             return mapping.csv().splitter().split(text(first));
@@ -100,12 +98,22 @@ final class RowReader implements Readings {
     }
 
     /**
-     * Returns the next valid row within the window, or null at the end of the file.
+     * Returns the next valid row within the window, or null at the end of the file. If the rest of the file cannot be
+     * read, reports that to the listener and returns null.
      *
      * @throws InterruptedIOException if the thread is interrupted
      */
     @Override
     public @Nullable Reading next() throws IOException {
+        try {
+            return nextReading();
+        } catch (DamagedFileException e) {
+            listener.damaged(file, lines.number() + 1, e.problem());
+            return null;
+        }
+    }
+
+    private @Nullable Reading nextReading() throws IOException {
         for (byte[] line = read(); line != null; line = read()) {
             // The interrupt flag is checked here, because skipping the rows outside the time window can take very long.
             if (Thread.interrupted()) {
@@ -134,7 +142,11 @@ final class RowReader implements Readings {
             }
             return line;
         } catch (IOException e) {
-            throw new IOException(file + ": cannot be read after line " + lines.number() + ": " + e.getMessage(), e);
+            // An interrupt closes the file, which must not be mistaken for damage.
+            if (Thread.interrupted()) {
+                throw new InterruptedIOException("interrupted");
+            }
+            throw new DamagedFileException(file, "cannot be read after line " + lines.number() + ": " + e.getMessage());
         }
     }
 
@@ -202,6 +214,9 @@ final class RowReader implements Readings {
         /** Called for each line that cannot be converted into a publication. */
         default void badLine(Path file, Charset encoding, long line, BadLineException why, byte[] text)
                 throws IOException {}
+
+        /** Called once for a file that cannot be read from this line on. */
+        default void damaged(Path file, long line, String problem) throws IOException {}
 
         /** Called for each warning about a row. The row is still published. */
         default void warning(Path file, long line, RowWarning warning) {}

@@ -9,8 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GpxReplayTest extends InMemoryReplay {
 
@@ -84,11 +87,26 @@ class GpxReplayTest extends InMemoryReplay {
         assertThat(sink.sent).hasSize(1);
     }
 
-    @Test
-    void shouldNameTheLineOfMalformedXml() {
-        assertThatThrownBy(() -> replay(file("a.gpx", OPEN, point(1), "</gpx>")))
-                .isInstanceOf(ReplayFailedException.class)
-                .hasMessageContainingAll("a.gpx", "malformed XML at line 3: ", "trkseg");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportDamagedFilesAndReplayAllThatCanBeRead(boolean sorted) throws Exception {
+        List<Path> files = List.of(
+                file("empty.gpx"),
+                file("cut.gpx", OPEN, point(1), point(2).substring(0, 40)),
+                file("route.gpx", "<gpx><rte/></gpx>"),
+                Files.write(directory.resolve("cut.gpx.gz"), new byte[] {0x1f, (byte) 0x8b, 8}),
+                file("whole.gpx", OPEN, point(3), CLOSE));
+
+        ReplayReport report = run(ReplayConfig.of(files, Mapping.gpx()).withSorted(sorted));
+
+        assertThat(sink.sent).extracting(sent -> sent.entity().value()).containsExactly("cut/1", "whole/1");
+        assertThat(report.badLines()).isEqualTo(Map.of("file", 4L));
+        assertThat(bad)
+                .satisfiesExactlyInAnyOrder(
+                        text -> assertThat(text).isEqualTo("empty.gpx is empty"),
+                        text -> assertThat(text).startsWith("cut.gpx cannot be read after line 3: malformed XML"),
+                        text -> assertThat(text).startsWith("route.gpx has no track point"),
+                        text -> assertThat(text).startsWith("cut.gpx.gz is truncated"));
     }
 
     @Test

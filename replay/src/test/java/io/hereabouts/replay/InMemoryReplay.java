@@ -40,6 +40,11 @@ abstract class InMemoryReplay {
             }
 
             @Override
+            public void damagedFile(Path file, String problem) {
+                bad.add(file.getFileName() + " " + problem);
+            }
+
+            @Override
             public void warning(Path file, long line, RowWarning warning) {
                 warnings.add(file.getFileName() + ":" + line + " " + warning);
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
@@ -180,15 +183,41 @@ class ReplayFailureTest extends InMemoryReplay {
     }
 
     @Test
-    void shouldFailWhereAFileBreaksOffInsideOfItsGzip() throws Exception {
+    void shouldContinueAfterAnEmptyFileAndOneThatBreaksOffInsideOfItsGzip() throws Exception {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(packed)) {
             out.write("mq;tag;stunde;q;v;ort\nA;01.03.2024;1;1;1;x\n".getBytes(StandardCharsets.UTF_8));
         }
         Path file =
                 Files.write(directory.resolve("broken.csv.gz"), Arrays.copyOf(packed.toByteArray(), packed.size() - 8));
-        ReplayFailedException e = catchThrowableOfType(ReplayFailedException.class, () -> run(config(file, MAPPING)));
-        assertThat(e).hasMessageContaining("broken.csv.gz: cannot be read after line 2");
+        Path whole = file("mq;tag;stunde;q;v;ort", "B;01.03.2024;2;1;1;x");
+
+        ReplayReport report = run(ReplayConfig.of(List.of(file("empty.csv"), file, whole), Mapping.parse(MAPPING)));
+
+        assertThat(report.sent()).isEqualTo(2);
+        assertThat(bad)
+                .satisfiesExactly(text -> assertThat(text).startsWith("empty.csv is empty"), text -> assertThat(text)
+                        .startsWith("broken.csv.gz cannot be read after line 2"));
+    }
+
+    @Test
+    void shouldReadAZipArchiveOnlyIfItHasOneFile() throws Exception {
+        assertThat(run(config(zip("day.csv", "__MACOSX/._day.csv"), MAPPING)).sent())
+                .isEqualTo(1);
+        assertThatThrownBy(() -> run(config(zip("day.csv", "night.csv"), MAPPING)))
+                .isInstanceOf(InvalidFileException.class)
+                .hasMessageContaining("is a ZIP archive of 2 files");
+    }
+
+    private Path zip(String... names) throws IOException {
+        Path file = directory.resolve("days.zip");
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(file))) {
+            for (String name : names) {
+                out.putNextEntry(new ZipEntry(name));
+                out.write("mq;tag;stunde;q;v;ort\nA;01.03.2024;1;1;1;x\n".getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        return file;
     }
 
     @Test

@@ -383,6 +383,13 @@ class CommandsIT {
         assertThat(Files.readAllLines(bad)).hasSize(2).last().asString().endsWith(",\"d1,yesterday,58\"");
         assertThat(subscriber.result.get().json().path("payload").asText()).isEqualTo("{\"speed\":57}");
 
+        Path empty = Files.createFile(directory.resolve("empty.csv"));
+        CommandResult partial =
+                replay(empty.toString(), "--mqtt", "127.0.0.1:" + stack.mqttPort(), "--to", "2000-01-01");
+        assertThat(partial.code()).isEqualTo(1);
+        assertThat(partial.err()).contains("warning: " + empty + ": is empty");
+        assertThat(partial.out()).contains("file=1", "outside 2");
+
         assertThat(replay("--mqtt", "127.0.0.1:1").code()).isEqualTo(1);
         assertThat(replay("--mqtt", "127.0.0.1:1").err()).contains("cannot connect to 127.0.0.1:1");
     }

@@ -53,10 +53,10 @@ import picocli.CommandLine.Spec;
         description = {
             "Publishes recorded data from CSV, NDJSON or GPX files.",
             "Publishes the rows or track points in the order of their event time. The command writes"
-                    + " directly to Kafka, or with --mqtt to an edge. It reports and skips invalid lines. See"
-                    + " docs/guides/replay.md.",
+                    + " directly to Kafka, or with --mqtt to an edge. It reports and skips invalid lines and"
+                    + " damaged files. See docs/guides/replay.md.",
             "The exit code is 1 if Kafka or the edge failed or refused publications, if a file was"
-                    + " truncated, or if no line was valid. It is 2 if an option, the mapping or a file is wrong."
+                    + " damaged, or if no line was valid. It is 2 if an option, the mapping or a file is wrong."
         },
         footer = {
             "# Guess a mapping, then replay an hour of data in each minute.",
@@ -76,8 +76,8 @@ public final class ReplayCommand implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "FILE",
-            description = "CSV, NDJSON (.ndjson, .jsonl) or GPX (.gpx) files, also gzipped (.gz); the mapping can set"
-                    + " the format")
+            description = "CSV, NDJSON (.ndjson, .jsonl) or GPX (.gpx) files, also gzipped or zipped; the mapping can"
+                    + " set the format")
     private List<Path> files = List.of();
 
     @Option(
@@ -129,7 +129,7 @@ public final class ReplayCommand implements Callable<Integer> {
             }
             awaitEntityCheck(sink);
             boolean nothingGood = report.sent() == 0 && report.bad() > 0;
-            return nothingGood || report.refusedInAll() > 0 ? 1 : 0;
+            return nothingGood || report.refusedInAll() > 0 || report.skippedDamagedFiles() ? 1 : 0;
         } catch (ReplayFailedException e) {
             if (json) {
                 print(e.report());

@@ -45,6 +45,12 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
     }
 
     @Override
+    public void damagedFile(Path file, String problem) {
+        err.println("warning: " + file + ": " + problem);
+        err.flush();
+    }
+
+    @Override
     public void warning(Path file, long line, RowWarning warning) {
         print(warning.tag(), WARNINGS_SHOWN, file, line, warning.text());
     }
