@@ -143,7 +143,7 @@ class WorldCommandsIT {
     void shouldNeitherImportNorDeleteIfOgr2ogrFailsMidway() throws Exception {
         String utm =
                 """
-                {"type": "FeatureCollection", "crs": {"type": "name", "properties": {"name": "EPSG:25833"}},
+                {"type": "FeatureCollection", "crs": {"type": "name", "properties": {"name": "EPSG:23033"}},
                  "features": [
                   {"type": "Feature", "geometry": {"type": "Point", "coordinates": [390000, 5820000]}},
                   {"type": "Feature", "geometry": {"type": "Point", "coordinates": [%s, 5820000]}},

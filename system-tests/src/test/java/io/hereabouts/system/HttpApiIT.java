@@ -23,6 +23,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -35,6 +37,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -194,6 +198,42 @@ class HttpApiIT {
         writer.expect(404, "GET", upload, "");
         writer.expect(204, "DELETE", "entities/stop%2F1", "");
         writer.expect(204, "DELETE", "entities/stop%2F2", "");
+    }
+
+    @Test
+    void shouldPreviewGtfsUtmAndJsonArrays() throws Exception {
+        // The shapes are larger than the limit for one feature, and are read before the first stop.
+        String shapes = "shape_id,shape_pt_lon,shape_pt_lat,shape_pt_sequence,note\n"
+                + ("a,1,2,1," + "x".repeat(500_000) + "\n").repeat(20) + "a,3,4,2,\n";
+        ByteArrayOutputStream feed = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(feed)) {
+            zip.putNextEntry(new ZipEntry("stops.txt"));
+            zip.write("stop_id,stop_name,stop_lon,stop_lat\nx,Harbor,1,2\n".getBytes(UTF_8));
+            zip.putNextEntry(new ZipEntry("shapes.txt"));
+            zip.write(shapes.getBytes(UTF_8));
+        }
+        String utm = "{'type':'FeatureCollection','crs':{'properties':{'name':'EPSG:32633'}},'features':["
+                + "{'type':'Feature','id':'u','geometry':{'type':'Point','coordinates':[500000,0]}}]}";
+
+        assertThat(previewed(feed.toByteArray())).isEqualTo("gtfs [stop/x, shape/a] [1, 2, 3, 4]");
+        assertThat(previewed(utm.replace('\'', '"').getBytes(UTF_8))).isEqualTo("geojson [u] [15, 0, 15, 0]");
+        assertThat(previewed("[{\"id\":\"j\",\"lon\":5,\"lat\":6}]".getBytes(UTF_8)))
+                .isEqualTo("json [j] [5, 6, 5, 6]");
+
+        // The last entry of the archive's directory declares a decompressed size of 1 GiB.
+        ByteBuffer bomb = ByteBuffer.wrap(feed.toByteArray()).order(ByteOrder.LITTLE_ENDIAN);
+        bomb.putInt(bomb.limit() - 22 - "shapes.txt".length() - 22, 1 << 30);
+        writer.expect(413, "POST", upload("bomb.zip", bomb.array()) + "/preview", "{}");
+    }
+
+    /** Returns the format, the ids and the rounded bounding box of a file's preview. */
+    private String previewed(byte[] content) throws Exception {
+        JsonNode preview = writer.expect(200, "POST", upload("download", content) + "/preview", "{}");
+        return preview.path("format").asText() + " " + preview.path("features").findValuesAsText("id") + " "
+                + preview.path("bbox")
+                        .valueStream()
+                        .map(each -> Math.round(each.asDouble()))
+                        .toList();
     }
 
     @Test

@@ -10,16 +10,16 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("UnusedVariable")
 final class CsvOptions {
 
-    @Option(names = "--lon", paramLabel = "COLUMN", description = "CSV column with the longitude")
+    @Option(names = "--lon", paramLabel = "COLUMN", description = "CSV column or JSON member with the longitude")
     private @Nullable String lon;
 
-    @Option(names = "--lat", paramLabel = "COLUMN", description = "CSV column with the latitude")
+    @Option(names = "--lat", paramLabel = "COLUMN", description = "CSV column or JSON member with the latitude")
     private @Nullable String lat;
 
     @Option(
             names = "--wkt",
             paramLabel = "COLUMN",
-            description = "CSV column with the geometry as WKT, longitude before latitude")
+            description = "CSV column or JSON member with the geometry as WKT or GeoJSON, longitude before latitude")
     private @Nullable String wkt;
 
     @Option(

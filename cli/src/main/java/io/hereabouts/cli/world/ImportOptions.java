@@ -44,8 +44,9 @@ final class ImportOptions {
     @Parameters(
             arity = "0..*",
             paramLabel = "FILE",
-            description = "GeoJSON, GeoJSON sequence, OpenStreetMap (PBF or XML) or CSV files, also gzipped (.gz); if"
-                    + " GDAL is installed, also Shapefile, GeoPackage, KML and other vector formats")
+            description =
+                    "GeoJSON, JSON array, OpenStreetMap (PBF or XML) or CSV files, also gzipped (.gz), or GTFS feeds;"
+                            + " if GDAL is installed, also Shapefile, GeoPackage, KML and other vector formats")
     private List<Path> files = List.of();
 
     @Option(names = "--layer", paramLabel = "NAME", description = "the layer to read, if the file has several")
@@ -222,7 +223,7 @@ final class ImportOptions {
                 .collect(Collectors.joining(" "));
         if (guess.problem().isPresent()) {
             throw new InputException(file + ": " + guess.problem().get()
-                    + (guess.format() == Format.CSV && !guess.isHistory()
+                    + ((guess.format() == Format.CSV || guess.format() == Format.JSON) && !guess.isHistory()
                             ? " Name the columns of the geometry with --lon and --lat, or with --wkt."
                             : ""));
         }

@@ -2,6 +2,7 @@ package io.hereabouts.console.upload;
 
 import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.resolver.importing.CountedFile;
+import io.hereabouts.resolver.importing.GtfsFeed;
 import io.hereabouts.resolver.importing.ReadProgress;
 import io.hereabouts.resolver.importing.osm.OsmPbfFile;
 import io.hereabouts.resolver.importing.osm.OsmXmlFile;
@@ -146,6 +147,8 @@ final class Upload {
                 requireOsmWithin(OsmPbfFile.unpackedSize(file, MAX_PBF_BYTES), MAX_PBF_BYTES);
             } else if (OsmXmlFile.isOsmXml(file)) {
                 requireOsmWithin(Files.size(file), MAX_OSM_XML_BYTES);
+            } else {
+                requireWithinLimit(GtfsFeed.unpackedSize(file));
             }
             unpacked = true;
         }
@@ -283,6 +286,8 @@ final class Upload {
             requireCurrent();
             requireTimeLeft();
             position = bytes;
+            // The position starts again at 0 after the sample for the guess has been read.
+            endOfLastFeature = Math.min(endOfLastFeature, position);
             progress = new Progress("reading", (double) bytes / Math.max(1, of));
             if (limitsFeatures && position - endOfLastFeature > MAX_FEATURE_BYTES) {
                 throw new HttpStatusException(
@@ -292,15 +297,16 @@ final class Upload {
             }
         }
 
-        void featureEnded() {
+        @Override
+        public void featureEnded() {
             requireCurrent();
             requireTimeLeft();
             endOfLastFeature = position;
         }
 
         /**
-         * Turns off the limit on the bytes read for one feature. The OpenStreetMap reader needs this, because it reads
-         * the whole file before it returns the first feature.
+         * Turns off the limit on the bytes read for one feature. The readers of OpenStreetMap and GTFS need this,
+         * because they read most of the file before they return the first feature.
          */
         void disableFeatureSizeLimit() {
             limitsFeatures = false;

@@ -153,10 +153,11 @@ public final class UploadsApi implements AutoCloseable {
             if (guess.format() == Format.OTHER) {
                 throw new HttpStatusException(
                         415,
-                        "The console reads CSV (.csv, .tsv, .txt), OpenStreetMap, and GeoJSON in WGS 84. This file has"
-                                + " another format or coordinate reference system. " + Upload.USE_THE_COMMAND);
+                        "The console reads CSV (.csv, .tsv, .txt), OpenStreetMap, GTFS, JSON arrays, and GeoJSON in"
+                                + " WGS 84 or UTM. This file has another format or coordinate reference system. "
+                                + Upload.USE_THE_COMMAND);
             }
-            if (guess.format() == Format.OSM_PBF || guess.format() == Format.OSM_XML) {
+            if (Set.of(Format.OSM_PBF, Format.OSM_XML, Format.GTFS).contains(guess.format())) {
                 reading.disableFeatureSizeLimit();
             }
             return use.of(guess, upload, reading);

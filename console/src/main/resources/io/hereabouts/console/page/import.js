@@ -16,9 +16,13 @@ const FORMATS = {
     csv: 'CSV',
     geojson: 'GeoJSON',
     'geojson-seq': 'GeoJSON sequence',
+    json: 'JSON',
+    gtfs: 'GTFS',
     'osm-pbf': 'OpenStreetMap',
     'osm-xml': 'OpenStreetMap',
 };
+/** The formats whose rows have their geometry and their id in columns. */
+const TABLES = ['csv', 'json'];
 
 const showOnMap = overlay(20);
 const heading = h('div.row');
@@ -37,7 +41,7 @@ const panel = h(
     findings,
     h('div.stack.decision', failure, status, bar, h('div.row', confirm, dismiss)),
 );
-const dropHint = h('div', { id: 'drop', hidden: true }, h('p.card', 'Drop a CSV, GeoJSON or OpenStreetMap file'));
+const dropHint = h('div', { id: 'drop', hidden: true }, h('p.card', 'Drop a CSV, GeoJSON, GTFS or OpenStreetMap file'));
 
 /**
  * The import in progress, or null.
@@ -221,7 +225,7 @@ const unset = (...keys) => Object.fromEntries(keys.map((key) => [key, undefined]
  */
 const columnChoices = (columns) => columns.map((column) => [`=${column}`, `From ${column}`]);
 
-function csvControls({ options, columns }) {
+function tableControls({ format, options, columns }) {
     const plain = columns.map((column) => [column, column]);
     const noGeometry = unset('lon', 'lat', 'wkt', 'moving');
     const { lon = '', lat = '', wkt, moving } = options;
@@ -240,18 +244,21 @@ function csvControls({ options, columns }) {
             ? setPoint({})
             : correct({ ...noGeometry, ...(value === 'moving' ? { moving: true } : { wkt: value.slice(1) }) });
     return [
-        h(
-            'div.row',
-            select('Separator', options.separator, Object.entries(SEPARATORS), (separator) => reread({ separator })),
-            select('Encoding', options.encoding, Object.entries(ENCODINGS), (encoding) => reread({ encoding })),
-        ),
+        format === 'csv' &&
+            h(
+                'div.row',
+                select('Separator', options.separator, Object.entries(SEPARATORS), (separator) =>
+                    reread({ separator }),
+                ),
+                select('Encoding', options.encoding, Object.entries(ENCODINGS), (encoding) => reread({ encoding })),
+            ),
         select(
             'Geometry',
             moving ? 'moving' : wkt ? `=${wkt}` : 'point',
             [
                 ['point', 'Longitude and latitude'],
                 ['moving', 'None, because the entities move'],
-                ...columns.map((column) => [`=${column}`, `WKT from ${column}`]),
+                ...columns.map((column) => [`=${column}`, `WKT or GeoJSON from ${column}`]),
             ],
             setGeometry,
         ),
@@ -290,7 +297,7 @@ function entityControls({ format, options, columns, nameColumn }) {
                 'Id',
                 options['number-ids'] ? 'number' : options.id ? `=${options.id}` : 'own',
                 [
-                    ...(format === 'csv' ? [] : [['own', 'Id of the feature']]),
+                    ...(TABLES.includes(format) ? [] : [['own', 'Id of the feature']]),
                     ...columnChoices(columns),
                     ['number', 'Number the rows'],
                 ],
@@ -299,6 +306,7 @@ function entityControls({ format, options, columns, nameColumn }) {
             textInput('Id prefix', options['id-prefix'], (prefix) => correct({ 'id-prefix': prefix })),
         ),
         columns.length > 0 &&
+            format !== 'gtfs' &&
             select('Name', nameColumn ? `=${nameColumn}` : '', columnChoices(columns), (value) =>
                 correct({ name: value.slice(1) || undefined }),
             ),
@@ -418,7 +426,7 @@ function render() {
         form,
         preview &&
             !outcome && [
-                preview.format === 'csv' && csvControls(preview),
+                TABLES.includes(preview.format) && tableControls(preview),
                 entityControls(preview),
                 mayHelp('repair') &&
                     !preview.options.lon &&

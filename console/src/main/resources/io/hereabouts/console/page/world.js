@@ -121,7 +121,7 @@ function render() {
             ? branches('')
             : h(
                   'p.empty',
-                  'The world is empty. Drop a CSV, GeoJSON or OpenStreetMap file on this page, or run ',
+                  'The world is empty. Drop a CSV, GeoJSON, GTFS or OpenStreetMap file on this page, or run ',
                   h('code', 'hereabouts world import FILE'),
                   '. Geofences work without one.',
               ),

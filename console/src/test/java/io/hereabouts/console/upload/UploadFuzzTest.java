@@ -12,8 +12,13 @@ import io.hereabouts.console.http.Gzip;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.testkit.fuzz.InputLimits;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -52,6 +57,18 @@ class UploadFuzzTest {
                 seed("lon,lat", ",", 80_000, "\n1,2\n"),
                 seed("id;wkt\na;MULTIPOINT (", "1 1,", 20_000, "1 1)\n"),
                 seed("id;wkt\na;POINT (1 1)\nb;", "GEOMETRYCOLLECTION (", 10_000, "\n"),
+                seed("[", "{'id':1,'at':{'lon':1,'lat':2},'name':{'value':'a'}},", 100, "7]"),
+                seed("{'a':[{}],'b':{'c':[{'coordinates':[1", ",1e308", 40_000, "]}]}}"),
+                seed("[{'lon':1,'lat':2,", "'a':{", 900, "'b':1" + "}".repeat(901) + "]"),
+                seed("[{'g':{'type':'LineString','coordinates':[", "[0,0],[1,1],", 1_000, "[0,0]]}}]"),
+                seed(
+                        "{'features':[{'type':'LineString','coordinates':[",
+                        "[4e5,6e6],[5e5,6e6],",
+                        10_000,
+                        "[1e300,0]]}],'crs':{'properties':{'name':'EPSG:25833'}}}"),
+                arguments(gtfs("a,1,2,1\na,2,3,2\n"), NOTHING, 0, NOTHING),
+                arguments(gtfs("a,1,2,1\na,2,3,1\n".repeat(20_000)), NOTHING, 0, NOTHING),
+                arguments(gtfs(",".repeat(1_200_000)), NOTHING, 0, NOTHING),
                 arguments(pbf, pbf, 100, NOTHING),
                 arguments(
                         Gzip.compress("id,lon,lat\n".getBytes(UTF_8)),
@@ -62,6 +79,19 @@ class UploadFuzzTest {
 
     private static Arguments seed(String head, String piece, int times, String tail) {
         return arguments(bytes(head), bytes(piece), times, bytes(tail));
+    }
+
+    private static byte[] gtfs(String shapes) {
+        ByteArrayOutputStream feed = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(feed)) {
+            zip.putNextEntry(new ZipEntry("stops.txt"));
+            zip.write(bytes("stop_id,stop_lon,stop_lat\na,1,2\n"));
+            zip.putNextEntry(new ZipEntry("shapes.txt"));
+            zip.write(bytes("shape_id,shape_pt_lon,shape_pt_lat,shape_pt_sequence\n" + shapes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return feed.toByteArray();
     }
 
     private static byte[] bytes(String text) {

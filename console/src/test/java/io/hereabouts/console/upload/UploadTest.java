@@ -37,6 +37,15 @@ class UploadTest {
     }
 
     @Test
+    void shouldNotMistakeAnArrayWithinAnObjectForOneLargeFeature() throws Exception {
+        String station = "{\"lon\":1,\"lat\":2}" + " ".repeat(100_000);
+        String json = "{\"data\":{\"stations\":[" + (station + ",").repeat(99) + station + "]}}";
+
+        assertThat(UploadFixtures.preview("a.json", json.getBytes(UTF_8)).features())
+                .hasSize(100);
+    }
+
+    @Test
     void shouldAllowProcessorTimeInProportionToTheSizeAsSent() throws IOException {
         Upload upload = new Upload("ada", "a.csv.gz", 500_000);
         AtomicLong seconds = new AtomicLong(100);

@@ -1,7 +1,5 @@
 package io.hereabouts.resolver.importing;
 
-import io.hereabouts.model.text.Decimals;
-import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,9 +19,6 @@ import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 import org.jspecify.annotations.Nullable;
-import org.locationtech.jts.geom.CoordinateXY;
-import org.locationtech.jts.geom.Geometry;
-import org.locationtech.jts.geom.GeometryFactory;
 
 /**
  * A CSV file to import (RFC 4180, with any separator), plain or gzipped. The file has a header, and each row is a
@@ -34,7 +29,6 @@ import org.locationtech.jts.geom.GeometryFactory;
  */
 public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements LocalFile {
 
-    private static final GeometryFactory FACTORY = new GeometryFactory();
     private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final Pattern LINE_BREAK = Pattern.compile("\\r\\n?|\\n");
 
@@ -163,35 +157,7 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
                         "row has " + row.size() + " columns, the header has "
                                 + parser.getHeaderNames().size());
             }
-            Map<String, String> columns = row.toMap();
-            if (csv.rules.moving()
-                    && csv.layout.place().columns().stream().map(row::get).allMatch(String::isBlank)) {
-                columns.keySet().removeAll(csv.layout.place().columns());
-                return RawFeature.without(RawFeature.Kind.NO_GEOMETRY, position, null, columns, "no geometry");
-            }
-            try {
-                Geometry geometry = geometry(row);
-                columns.keySet().removeAll(csv.layout.place().columns());
-                return RawFeature.of(position, null, columns, geometry);
-            } catch (IllegalArgumentException e) {
-                return RawFeature.bad(position, null, columns, String.valueOf(e.getMessage()));
-            }
-        }
-
-        private Geometry geometry(CSVRecord row) {
-            if (csv.layout.place() instanceof CsvLayout.LonLat columns) {
-                return FACTORY.createPoint(new CoordinateXY(degrees(columns.lon(), row), degrees(columns.lat(), row)));
-            }
-            return GeometryCodec.readEwkt(row.get(csv.layout.place().columns().get(0)));
-        }
-
-        private double degrees(String column, CSVRecord row) {
-            String text = row.get(column).strip();
-            try {
-                return Decimals.parse(csv.layout.decimalComma() ? text.replace(',', '.') : text);
-            } catch (NumberFormatException e) {
-                throw new IllegalArgumentException("column '" + column + "' is not a number: '" + text + "'", e);
-            }
+            return csv.layout.feature(position, row.toMap(), csv.rules.moving());
         }
 
         @Override

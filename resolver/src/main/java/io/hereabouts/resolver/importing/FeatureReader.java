@@ -118,7 +118,10 @@ public final class FeatureReader implements Closeable {
             return properties;
         }
         Map<String, String> named = new HashMap<>(properties);
-        named.put("name", name);
+        String replaced = named.put("name", name);
+        if (replaced != null && !replaced.isBlank() && !replaced.equals(name)) {
+            named.putIfAbsent("original_name", replaced);
+        }
         return named;
     }
 

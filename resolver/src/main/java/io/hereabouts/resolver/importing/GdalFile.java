@@ -111,7 +111,7 @@ public final class GdalFile implements WorldFile {
             RawFeature next;
             try {
                 if (stream == null) {
-                    stream = GeoJsonStream.ofCollection(file, ogr2ogr.output());
+                    stream = GeoJsonStream.ofCollection(file, ogr2ogr.output(), ReferenceSystem.LON_LAT);
                 }
                 next = stream.next();
             } catch (IOException e) {

@@ -77,8 +77,8 @@ final class GdalProcess implements Closeable {
             case "gml" -> "GML";
             case "gdb" -> "a File Geodatabase";
             case "zip" -> "a ZIP archive";
-            case "json", "geojson", "topojson" -> "not GeoJSON in WGS 84";
-            default -> "not GeoJSON, CSV or OpenStreetMap";
+            case "json", "geojson", "topojson" -> "not GeoJSON in WGS 84 or UTM";
+            default -> "not GeoJSON, CSV, GTFS or OpenStreetMap";
         };
     }
 

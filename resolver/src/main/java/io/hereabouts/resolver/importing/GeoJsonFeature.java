@@ -3,9 +3,9 @@ package io.hereabouts.resolver.importing;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.JsonProperties;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.locationtech.jts.geom.Geometry;
 
 /**
  * The conversion of a parsed GeoJSON Feature (RFC 7946 §3.2) to a {@link RawFeature}. A bare geometry is accepted as a
@@ -22,7 +22,13 @@ final class GeoJsonFeature {
         return GEOMETRY_TYPES.contains(type);
     }
 
-    static RawFeature read(String position, JsonNode node) {
+    static boolean isFeatureOrGeometry(JsonNode node) {
+        String type = node.path("type").asText();
+        return type.equals("Feature") || (isGeometry(type) && (node.has("coordinates") || node.has("geometries")));
+    }
+
+    /** Converts a Feature. Its coordinates are in {@code system}, unless the Feature names another system. */
+    static RawFeature read(String position, JsonNode node, ReferenceSystem system) {
         JsonNode named = node.path("id");
         String id = named.isValueNode() && !named.isNull() ? JsonProperties.text(named) : null;
         Map<String, String> properties = JsonProperties.texts(node.path("properties"));
@@ -38,17 +44,27 @@ final class GeoJsonFeature {
                     properties,
                     node.has("geometry") ? "geometry is null" : "no geometry");
         }
-        // PostGIS's ST_AsGeoJSON writes the member "crs" into the geometry, so both places are checked.
-        for (JsonNode crs : List.of(node.path("crs"), node.at("/geometry/crs"))) {
-            if (crs.isObject() && !GeoJsonStream.isLonLat(crs)) {
-                return RawFeature.bad(position, id, properties, GeoJsonStream.whyNotLonLat(crs));
-            }
-        }
         try {
-            return RawFeature.of(
-                    position, id, properties, GeometryCodec.readGeoJson(isBare ? node : node.get("geometry")));
+            return RawFeature.of(position, id, properties, geometry(node, system));
         } catch (IllegalArgumentException e) {
             return RawFeature.bad(position, id, properties, String.valueOf(e.getMessage()));
         }
+    }
+
+    /**
+     * Returns a geometry, or the geometry of a Feature, in longitude and latitude.
+     *
+     * @throws IllegalArgumentException if the geometry is malformed, or cannot be converted
+     */
+    static Geometry geometry(JsonNode node, ReferenceSystem inherited) {
+        JsonNode geometry = node.path("type").asText().equals("Feature") ? node.path("geometry") : node;
+        // PostGIS's ST_AsGeoJSON writes the member "crs" into the geometry, so both places are checked.
+        JsonNode crs = geometry.path("crs").isObject() ? geometry.path("crs") : node.path("crs");
+        String name = crs.isObject() ? ReferenceSystem.nameIn(crs) : null;
+        ReferenceSystem system = name == null
+                ? inherited
+                : ReferenceSystem.named(name)
+                        .orElseThrow(() -> new IllegalArgumentException(ReferenceSystem.whyUnknown(name)));
+        return system.toLonLat(GeometryCodec.readGeoJson(geometry));
     }
 }

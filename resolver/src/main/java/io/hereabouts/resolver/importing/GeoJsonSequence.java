@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile {
 
     private static final int RECORD_SEPARATOR = 0x1E;
+    private static final int MAX_PREAMBLE_BYTES = 512 << 10;
     private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -76,13 +77,30 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
                     case "features" -> {
                         return false;
                     }
-                    default -> parser.skipChildren();
+                    case "properties", "coordinates", "geometries" -> parser.skipChildren();
+                    default -> {
+                        if (!skipsIfSmall(parser)) {
+                            return false;
+                        }
+                    }
                 }
             }
             return false;
         } catch (JsonProcessingException | CharConversionException e) {
             return false;
         }
+    }
+
+    /** Skips the current value. Returns false if it is too large for a minor member of a Feature. */
+    private static boolean skipsIfSmall(JsonParser parser) throws IOException {
+        for (int depth = parser.currentToken().isStructStart() ? 1 : 0; depth > 0; ) {
+            JsonToken token = parser.nextToken();
+            depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            if (parser.currentLocation().getByteOffset() > MAX_PREAMBLE_BYTES) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
@@ -148,7 +166,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
         private static RawFeature feature(String position, String text) {
             try {
                 JsonNode node = JSON.readTree(text);
-                return GeoJsonFeature.read(position, node);
+                return GeoJsonFeature.read(position, node, ReferenceSystem.LON_LAT);
             } catch (JsonProcessingException e) {
                 return RawFeature.bad(position, null, Map.of(), "malformed JSON: " + e.getOriginalMessage());
             }

@@ -19,10 +19,12 @@ final class GeoJsonStream implements RawFeature.Source {
     private final Path file;
     private final InputStream in;
     private final JsonParser parser;
+    private final ReferenceSystem system;
     private long count;
     private boolean ended;
 
-    private GeoJsonStream(Path file, InputStream in) throws IOException {
+    private GeoJsonStream(Path file, InputStream in, ReferenceSystem system) throws IOException {
+        this.system = system;
         this.file = file;
         this.in = in;
         this.parser = JSON.createParser(in);
@@ -34,38 +36,29 @@ final class GeoJsonStream implements RawFeature.Source {
      * @param file used only in error messages
      */
     static GeoJsonStream ofFeatures(Path file, InputStream in) throws IOException {
-        return new GeoJsonStream(file, in);
+        return new GeoJsonStream(file, in, ReferenceSystem.LON_LAT);
     }
 
     /**
-     * Returns a parser for the Features of a FeatureCollection. If this method throws, the caller must close
-     * {@code in}.
+     * Returns a parser for the Features of a FeatureCollection or of an array. If this method throws, the caller must
+     * close {@code in}.
      *
      * @param file used only in error messages
+     * @param system the system that the collection's member {@code crs} names, which may follow the Features
      */
-    static GeoJsonStream ofCollection(Path file, InputStream in) throws IOException {
-        GeoJsonStream stream = new GeoJsonStream(file, in);
+    static GeoJsonStream ofCollection(Path file, InputStream in, ReferenceSystem system) throws IOException {
+        GeoJsonStream stream = new GeoJsonStream(file, in, system);
         stream.enter();
         return stream;
     }
 
-    /**
-     * Returns true if the legacy GeoJSON member {@code crs} specifies WGS 84 longitude and latitude, as RFC 7946
-     * requires.
-     */
-    static boolean isLonLat(JsonNode crs) {
-        String name = crs.path("properties").path("name").asText();
-        return crs.isNull() || name.endsWith("CRS84") || name.endsWith("4326");
-    }
-
-    /** Returns the error message for a {@code crs} member that names an unsupported reference system. */
-    static String whyNotLonLat(JsonNode crs) {
-        return "reference system '" + crs.path("properties").path("name").asText() + "' is not lon/lat WGS 84";
-    }
-
     /** Advances the parser to the start of the FeatureCollection's {@code features} array. */
     private void enter() throws IOException {
-        if (token() != JsonToken.START_OBJECT) {
+        JsonToken first = token();
+        if (first == JsonToken.START_ARRAY) {
+            return;
+        }
+        if (first != JsonToken.START_OBJECT) {
             throw malformed("expected a FeatureCollection");
         }
         if (!toFeatures()) {
@@ -100,8 +93,12 @@ final class GeoJsonStream implements RawFeature.Source {
     }
 
     private void checkReferenceSystem(JsonNode crs) throws IOException {
-        if (!isLonLat(crs)) {
-            throw malformed(whyNotLonLat(crs));
+        String name = ReferenceSystem.nameIn(crs);
+        if (name != null
+                && !ReferenceSystem.named(name)
+                        .orElseThrow(() -> malformed(ReferenceSystem.whyUnknown(name)))
+                        .equals(system)) {
+            throw malformed("the coordinates do not fit the reference system '" + name + "'");
         }
     }
 
@@ -116,7 +113,7 @@ final class GeoJsonStream implements RawFeature.Source {
         }
         if (token == JsonToken.END_ARRAY) {
             ended = true;
-            if (toFeatures()) {
+            if (parser.getParsingContext().inObject() && toFeatures()) {
                 throw malformed("a second list 'features'");
             }
             if (token() != null) {
@@ -127,7 +124,7 @@ final class GeoJsonStream implements RawFeature.Source {
         count++;
         JsonLocation at = parser.currentTokenLocation();
         String position = "feature " + count + " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")";
-        return GeoJsonFeature.read(position, tree());
+        return GeoJsonFeature.read(position, tree(), system);
     }
 
     private @Nullable JsonToken token() throws IOException {

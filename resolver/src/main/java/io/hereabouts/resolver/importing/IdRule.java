@@ -64,9 +64,13 @@ public record IdRule(@Nullable String property, String prefix, boolean numbered)
         return id == null || id.isEmpty() ? null : prefix + id;
     }
 
-    /** Returns the properties without the property that contains the id. */
+    /**
+     * Returns the properties without the property {@code id}, if the entity id is taken from it. GIS tools would
+     * mistake that property for the entity id. A property with any other name is kept, because filters and labels may
+     * use it.
+     */
     Map<String, String> withoutId(Map<String, String> properties) {
-        if (property == null || !properties.containsKey(property)) {
+        if (!"id".equals(property)) {
             return properties;
         }
         Map<String, String> others = new HashMap<>(properties);

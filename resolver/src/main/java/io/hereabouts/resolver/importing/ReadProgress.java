@@ -15,4 +15,7 @@ public interface ReadProgress {
      * @param of the expected final value of {@code bytes}, or -1 if it is unknown
      */
     void read(long bytes, long of);
+
+    /** Reports that a whole feature has been read, for a listener that limits the size of features. */
+    default void featureEnded() {}
 }

@@ -51,7 +51,7 @@ final class GdalFileTest {
         "a.gpkg, name, -t_srs EPSG:3035",
         "a.fgb, name, -t_srs EPSG:3857",
         "a.gdb, name, -f OpenFileGDB",
-        "a.geojson, name, -t_srs EPSG:25833",
+        "a.geojson, name, -t_srs EPSG:3034",
         "a.kml, Name, -f KML",
         "a.gpx, name, -f GPX"
     })

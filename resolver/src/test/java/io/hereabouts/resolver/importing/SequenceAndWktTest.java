@@ -47,20 +47,20 @@ final class SequenceAndWktTest {
     }
 
     @Test
-    void shouldRejectAFeatureOrGeometryInAnotherReferenceSystem() throws Exception {
+    void shouldRejectAFeatureOrGeometryInAReferenceSystemThatNeedsGdal() throws Exception {
         String feature =
                 """
                 {"type":"Feature","id":"%s",%s"properties":{"is":"k"},"geometry":{%s"type":"Point","coordinates":[1,2]}}
                 """;
         String crs = "\"crs\":{\"type\":\"name\",\"properties\":{\"name\":\"EPSG:%d\"}},";
         ReadFile read = read(feature.formatted("a", crs.formatted(4230), "")
-                + feature.formatted("b", "", crs.formatted(3857))
+                + feature.formatted("b", "", crs.formatted(27700))
                 + feature.formatted("c", crs.formatted(4326), crs.formatted(4326)));
         assertThat(read.ids()).containsExactly("c");
         assertThat(read.problems())
                 .containsExactly(
-                        "a: reference system 'EPSG:4230' is not lon/lat WGS 84",
-                        "b: reference system 'EPSG:3857' is not lon/lat WGS 84");
+                        "a: reference system 'EPSG:4230' is not lon/lat WGS 84, UTM or another built-in system",
+                        "b: reference system 'EPSG:27700' is not lon/lat WGS 84, UTM or another built-in system");
     }
 
     @Test

@@ -87,10 +87,10 @@ final class WorldFilesTest {
             delimiter = '|',
             value = {
                 "{\"type\":\"Feature\"} | expected a FeatureCollection, found 'Feature'",
-                "[1,2] | expected a FeatureCollection",
+                "12 | expected a FeatureCollection",
                 "{\"type\":\"FeatureCollection\"} | found no list 'features'",
                 "{\"features\":[]} {\"features\":[]} | unexpected content after the FeatureCollection",
-                "{\"crs\":{\"properties\":{\"name\":\"EPSG:25833\"}},\"features\":[]} | 'EPSG:25833' is not lon/lat WGS 84"
+                "{\"crs\":{\"properties\":{\"name\":\"EPSG:31468\"}},\"features\":[]} | 'EPSG:31468' is not lon/lat WGS 84"
             })
     void shouldRefuseWhatIsNoFeatureCollection(String text, String problem) {
         assertThatThrownBy(() -> read(geoJson(FEATURE_ID, text)))
@@ -144,7 +144,7 @@ final class WorldFilesTest {
         assertThat(entities(features)).hasSize(1);
         assertThat(entities(features).get(0).id().value()).isEqualTo("zone/5");
         assertThat(entities(features).get(0).categories()).containsExactly(Category.of("zone/park/large"));
-        assertThat(entities(features).get(0).properties().values()).isEqualTo(Map.of("kind", "park/large"));
+        assertThat(entities(features).get(0).properties().values()).isEqualTo(Map.of("key", "5", "kind", "park/large"));
         assertThat(bad(features)).hasSize(3);
         assertThat(bad(features).get(0)).endsWith("zone/5 duplicate id");
         assertThat(bad(features).get(1)).endsWith("zone/6 no category: property 'kind' is missing");
@@ -175,7 +175,8 @@ final class WorldFilesTest {
         List<Feature> features = read(new CsvFile(file, layout, rules));
         assertThat(entities(features)).extracting(e -> e.id().value()).containsExactly("d1", "d2", "d6");
         assertThat(entities(features).get(0).geometry().toText()).isEqualTo("POINT (13.4 52.5)");
-        assertThat(entities(features).get(0).properties().values()).isEqualTo(Map.of("straße", "Allee; Nord"));
+        assertThat(entities(features).get(0).properties().values())
+                .isEqualTo(Map.of("name", "d1", "straße", "Allee; Nord"));
         assertThat(features).filteredOn(f -> f instanceof Feature.Skipped).hasSize(1);
         assertThat(bad(features))
                 .containsExactly(

@@ -50,6 +50,7 @@ record FeatureSample(List<RawFeature> features) {
                         break;
                     }
                     features.add(next);
+                    progress.featureEnded();
                 }
             } catch (IOException e) {
                 // The import will run into the same error and report it, so the sample simply ends here.

@@ -18,7 +18,6 @@ import static io.hereabouts.resolver.importing.guess.ImportOption.WKT;
 
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.resolver.importing.CountedFile;
-import io.hereabouts.resolver.importing.CsvFile;
 import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.ReadProgress;
 import io.hereabouts.resolver.importing.WorldFile;
@@ -30,7 +29,6 @@ import io.hereabouts.runtime.table.TableSample;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,6 +41,7 @@ import java.util.stream.Stream;
  * GDAL. Immutable.
  *
  * @param columns the columns or properties of the file that options can name
+ * @param nameColumn the column that provides the display names of the entities; empty if none was found
  * @param choices the user's options combined with the guessed options
  * @param problem whole sentences that explain why an import with these options would be useless; empty if no problem
  *     was found
@@ -53,6 +52,7 @@ public record ImportGuess(
         Path file,
         Format format,
         List<String> columns,
+        Optional<String> nameColumn,
         ImportChoices choices,
         Optional<String> problem,
         boolean isHistory) {
@@ -79,40 +79,43 @@ public record ImportGuess(
      */
     public static ImportGuess of(Path file, String name, ImportChoices given, ReadProgress progress)
             throws IOException {
-        boolean isCsv = given.hasAny(LON, WKT, SEPARATOR);
-        Format format = isCsv ? Format.CSV : FileFormats.detect(file, name, progress);
+        Format format = given.hasAny(SEPARATOR)
+                ? Format.CSV
+                : given.hasAny(LON, WKT)
+                        ? FileFormats.detectTable(file, progress)
+                        : FileFormats.detect(file, name, progress);
         String noun = Names.nounOfFile(name);
         return switch (format) {
             case CSV -> ofCsv(file, noun, given, progress);
+            case JSON -> {
+                TableSample table = FeatureSample.read(format.reader(file, null, NO_RULES), progress)
+                        .table();
+                yield ofRows(file, format, noun, given, table, progress);
+            }
             case GEOJSON, GEOJSON_SEQ -> {
                 FeatureSample sample = FeatureSample.read(format.reader(file, null, NO_RULES), progress);
-                TableSample table = sample.table();
-                Optional<String> history = history(given, sample, table);
-                yield new ImportGuess(
-                        file,
-                        format,
-                        table.columns(),
-                        withEntities(given, sample, table, noun),
-                        history.or(sample::coordinateProblem),
-                        history.isPresent());
+                yield ofSample(file, format, noun, given, sample, sample.table(), Optional.empty());
             }
+            case GTFS ->
+                withoutSample(
+                        file,
+                        format,
+                        List.of(EntityProperties.CATEGORIES),
+                        given.hasCategories() ? given : given.with(CATEGORY_PROPERTY, EntityProperties.CATEGORIES));
             case OSM_PBF, OSM_XML ->
-                new ImportGuess(
-                        file,
-                        format,
-                        List.of(),
-                        given.hasCategories() ? given : given.with(OSM, "true"),
-                        Optional.empty(),
-                        false);
+                withoutSample(file, format, List.of(), given.hasCategories() ? given : given.with(OSM, "true"));
             case OTHER ->
-                new ImportGuess(
+                withoutSample(
                         file,
                         format,
                         List.of(),
-                        withEntities(given, FeatureSample.EMPTY, FeatureSample.EMPTY.table(), noun),
-                        Optional.empty(),
-                        false);
+                        withEntities(given, FeatureSample.EMPTY, FeatureSample.EMPTY.table(), noun));
         };
+    }
+
+    private static ImportGuess withoutSample(Path file, Format format, List<String> columns, ImportChoices choices) {
+        Optional<String> nameColumn = Optional.ofNullable(choices.values().get(NAME));
+        return new ImportGuess(file, format, columns, nameColumn, choices, Optional.empty(), false);
     }
 
     /**
@@ -125,39 +128,52 @@ public record ImportGuess(
         return format.reader(file, choices.layout(), rules);
     }
 
-    /**
-     * Returns the column that will provide the display names of the entities. That is the column of the option
-     * {@code name} if it is set, or else the column that {@link EntityProperties#displayName} selects.
-     */
-    public Optional<String> nameColumn() {
-        Map<String, String> ownNames = new HashMap<>();
-        columns.forEach(column -> ownNames.put(column, column));
-        // The id column cannot provide the name, because the import does not store it as a property.
-        ownNames.remove(choices.text(ID));
-        return choices.hasAny(NAME) ? Optional.of(choices.text(NAME)) : new EntityProperties(ownNames).displayName();
-    }
-
     private static ImportGuess ofCsv(Path file, String noun, ImportChoices given, ReadProgress progress)
             throws IOException {
         CsvSample csv;
         try (InputStream in = new CountedFile(file, ReadProgress.NONE).content()) {
             csv = CsvSample.read(in, given.encoding(), given.separator());
         }
-        TableSample table = csv.table();
-        ImportChoices choices = withGeometry(given, table)
-                .with(SEPARATOR, csv.separator() == '\t' ? "tab" : String.valueOf(csv.separator()))
+        ImportChoices choices = given.with(SEPARATOR, csv.separator() == '\t' ? "tab" : String.valueOf(csv.separator()))
                 .with(ENCODING, csv.encoding().name());
-        if (table.rows().isEmpty() && !choices.hasAny(LON, WKT, MOVING)) {
+        if (csv.table().rows().isEmpty() && !choices.hasAny(LON, WKT, MOVING)) {
             throw new IOException("the file has no rows below its header");
         }
-        Optional<String> problem = missingColumn(choices, table);
-        FeatureSample sample = choices.hasAny(LON, WKT) ? sampleOfCsv(file, choices, progress) : FeatureSample.EMPTY;
+        return ofRows(file, Format.CSV, noun, choices, csv.table(), progress);
+    }
+
+    /** Guesses the options of a CSV file or a JSON array, in which the geometry is in columns. */
+    private static ImportGuess ofRows(
+            Path file, Format format, String noun, ImportChoices given, TableSample table, ReadProgress progress) {
+        ImportChoices choices = withGeometry(given, table);
+        FeatureSample sample = choices.hasAny(LON, WKT)
+                ? sampleOfRows(format.reader(file, choices.layout(), NO_RULES), progress)
+                : FeatureSample.EMPTY;
+        return ofSample(file, format, noun, choices, sample, table, missingColumn(choices, table));
+    }
+
+    private static ImportGuess ofSample(
+            Path file,
+            Format format,
+            String noun,
+            ImportChoices given,
+            FeatureSample sample,
+            TableSample table,
+            Optional<String> problem) {
         Optional<String> history = history(given, sample, table);
+        ImportChoices choices = withEntities(given, sample, table, noun);
+        Optional<String> nameColumn =
+                Optional.ofNullable(given.values().get(NAME)).or(table::nameColumn);
+        // The option is needed only if the entities would otherwise be shown with the value of another column.
+        if (nameColumn.isPresent() && !nameColumn.equals(TableSample.displayNameColumn(table.columns()))) {
+            choices = choices.with(NAME, nameColumn.get());
+        }
         return new ImportGuess(
                 file,
-                Format.CSV,
+                format,
                 table.columns(),
-                withEntities(choices, sample, table, noun),
+                nameColumn,
+                choices,
                 history.or(() -> problem).or(sample::coordinateProblem),
                 history.isPresent());
     }
@@ -180,9 +196,9 @@ public record ImportGuess(
         return sample.features().isEmpty() ? !table.rows().isEmpty() : sample.lacksIds();
     }
 
-    private static FeatureSample sampleOfCsv(Path file, ImportChoices choices, ReadProgress progress) {
+    private static FeatureSample sampleOfRows(WorldFile file, ReadProgress progress) {
         try {
-            return FeatureSample.read(new CsvFile(file, choices.layout(), NO_RULES), progress);
+            return FeatureSample.read(file, progress);
         } catch (IOException e) {
             // The import will report the bad header. Guessing continues, because the user needs the guess to correct
             // the options.
@@ -205,7 +221,7 @@ public record ImportGuess(
     private static Optional<String> missingColumn(ImportChoices choices, TableSample table) {
         String columns = String.join(", ", table.columns());
         if (!choices.hasAny(LON, WKT, MOVING)) {
-            return Optional.of("No columns with longitude and latitude, or with WKT, were recognized."
+            return Optional.of("No columns with longitude and latitude, or with WKT or GeoJSON, were recognized."
                     + " The columns are: " + columns + ".");
         }
         return Stream.of(LON, LAT, WKT, ID, NAME, CATEGORY_PROPERTY)

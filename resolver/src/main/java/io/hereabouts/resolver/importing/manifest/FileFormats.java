@@ -5,7 +5,10 @@ import io.hereabouts.resolver.importing.CsvLayout;
 import io.hereabouts.resolver.importing.GdalFile;
 import io.hereabouts.resolver.importing.GeoJsonFile;
 import io.hereabouts.resolver.importing.GeoJsonSequence;
+import io.hereabouts.resolver.importing.GtfsFeed;
 import io.hereabouts.resolver.importing.ImportRules;
+import io.hereabouts.resolver.importing.JsonArrayFile;
+import io.hereabouts.resolver.importing.JsonOutline;
 import io.hereabouts.resolver.importing.ReadProgress;
 import io.hereabouts.resolver.importing.WorldFile;
 import io.hereabouts.resolver.importing.osm.OsmPbfFile;
@@ -26,11 +29,14 @@ public final class FileFormats {
         CSV,
         GEOJSON,
         GEOJSON_SEQ,
+        /** An array of JSON objects that are not GeoJSON Features. */
+        JSON,
+        GTFS,
         OSM_PBF,
         OSM_XML,
         /**
          * A format without a built-in reader, which GDAL may be able to read. This includes GeoJSON in a reference
-         * system other than WGS 84.
+         * system that is not built in.
          */
         OTHER;
 
@@ -38,12 +44,16 @@ public final class FileFormats {
          * Returns a source that reads the file with the built-in reader for this format. A built-in reader reads no
          * other file.
          *
-         * @param csv the layout of a CSV file; null means comma-separated UTF-8 without geometry columns
+         * @param csv the layout of a CSV file or a JSON array; null means comma-separated UTF-8 without geometry
+         *     columns
          * @throws IllegalStateException if this format is {@link #OTHER}
          */
         public WorldFile reader(Path file, @Nullable CsvLayout csv, ImportRules rules) {
+            CsvLayout layout = csv == null ? CsvLayout.of(new CsvLayout.Nowhere()) : csv;
             return switch (this) {
-                case CSV -> new CsvFile(file, csv == null ? CsvLayout.of(new CsvLayout.Nowhere()) : csv, rules);
+                case CSV -> new CsvFile(file, layout, rules);
+                case JSON -> new JsonArrayFile(file, layout, rules);
+                case GTFS -> new GtfsFeed(file, rules);
                 case GEOJSON -> new GeoJsonFile(file, rules);
                 case GEOJSON_SEQ -> new GeoJsonSequence(file, rules);
                 case OSM_PBF -> new OsmPbfFile(file, rules);
@@ -75,34 +85,44 @@ public final class FileFormats {
         if (OsmXmlFile.isOsmXml(file)) {
             return Format.OSM_XML;
         }
+        if (GtfsFeed.isGtfs(file)) {
+            return Format.GTFS;
+        }
         if (GeoJsonSequence.isSequence(file, progress)) {
             return Format.GEOJSON_SEQ;
         }
-        if (!GeoJsonFile.isOtherFormat(file, progress)) {
-            return Format.GEOJSON;
-        }
-        return name.matches("(?is).*\\.(csv|tsv|txt)(\\.gz)?") ? Format.CSV : Format.OTHER;
+        return switch (JsonOutline.of(file, progress).kind()) {
+            case GEOJSON -> Format.GEOJSON;
+            case ARRAY -> Format.JSON;
+            case OTHER -> name.matches("(?is).*\\.(csv|tsv|txt)(\\.gz)?") ? Format.CSV : Format.OTHER;
+        };
+    }
+
+    /** Detects the format of a file whose geometry columns the user has named: a JSON array, or else CSV. */
+    public static Format detectTable(Path file, ReadProgress progress) throws IOException {
+        return JsonOutline.of(file, progress).kind() == JsonOutline.Kind.ARRAY ? Format.JSON : Format.CSV;
     }
 
     /**
      * Returns a source that reads the file in its detected format. A file that needs GDAL is converted once to its end
      * before this method returns; see {@link GdalFile#checked}.
      *
-     * @param csv the layout if the file is CSV, or else null
+     * @param csv the layout if the file is CSV or a JSON array, or else null
      * @param layer the layer to read, or null if the file has only one layer
      * @throws IOException if the file exists but cannot be read, or does not have the layer; the message names the file
      */
     public static WorldFile of(Path file, @Nullable CsvLayout csv, @Nullable String layer, ImportRules rules)
             throws IOException {
-        Format format = csv == null ? detect(file, file.toString(), ReadProgress.NONE) : Format.CSV;
+        Format format =
+                csv == null ? detect(file, file.toString(), ReadProgress.NONE) : detectTable(file, ReadProgress.NONE);
         if (format == Format.OTHER) {
             return GdalFile.checked(file, layer, rules);
         }
         if (layer != null) {
             throw new IOException(file + (Files.exists(file) ? " has no layers" : ": no such file"));
         }
-        if (format == Format.CSV && csv == null && !rules.moving()) {
-            throw new IOException(file + " is CSV; name its columns with 'csv' in the manifest");
+        if ((format == Format.CSV || format == Format.JSON) && csv == null && !rules.moving()) {
+            throw new IOException(file + " is " + format + "; name its columns with 'csv' in the manifest");
         }
         return format.reader(file, csv, rules);
     }

@@ -1,8 +1,10 @@
 package io.hereabouts.resolver.importing.manifest;
 
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.resolver.importing.CategoryRule;
 import io.hereabouts.resolver.importing.CsvLayout;
+import io.hereabouts.resolver.importing.GtfsFeed;
 import io.hereabouts.resolver.importing.IdRule;
 import io.hereabouts.resolver.importing.ImportRules;
 import io.hereabouts.resolver.importing.ImportRules.DuplicateIds;
@@ -44,8 +46,10 @@ import java.util.stream.Stream;
  *   <li>{@code file} is relative to the manifest's directory. {@code layer} applies to formats that GDAL reads.
  *   <li>{@code id} names a property, or numbers the features from 1. By default, each feature's own id is used.
  *   <li>{@code category} has one of {@code constant}, {@code property} (optionally with {@code under}), {@code osm} and
- *       {@code osmMapping} (a file name). It may be omitted only for an OpenStreetMap file.
- *   <li>{@code csv} marks the file as CSV. It can name a {@code wkt} column instead of {@code lon} and {@code lat}.
+ *       {@code osmMapping} (a file name). It may be omitted only for OpenStreetMap and GTFS.
+ *   <li>{@code csv} names the geometry columns of CSV or of a JSON array. It can name a {@code wkt} column instead of
+ *       {@code lon} and {@code lat}.
+ *   <li>{@code name} is the property or column that is copied to the property {@code name}.
  *   <li>{@code duplicateIds} is {@code last} (the default), {@code first} or {@code refuse}.
  *   <li>{@code repair} repairs invalid geometries, and {@code moving} accepts features without a geometry.
  * </ul>
@@ -85,6 +89,7 @@ public final class WorldManifest {
         boolean repair = entry.flag("repair");
         boolean moving = entry.flag("moving");
         String layer = entry.text("layer").orElse(null);
+        String name = entry.text("name").orElse(null);
         CsvLayout csv =
                 entry.object("csv").flatMap(layout -> csv(layout, moving)).orElse(null);
         IdRule id =
@@ -103,12 +108,14 @@ public final class WorldManifest {
             return Optional.empty();
         }
         try {
-            if (!entry.has("category") && (csv != null || !FileFormats.isOsm(path))) {
+            if (!entry.has("category") && GtfsFeed.isGtfs(path)) {
+                category = CategoryRule.ofProperty(EntityProperties.CATEGORIES, "");
+            } else if (!entry.has("category") && (csv != null || !FileFormats.isOsm(path))) {
                 entry.require("category");
                 return Optional.empty();
             }
-            return Optional.of(
-                    FileFormats.of(path, csv, layer, new ImportRules(id, category, duplicates, repair, moving)));
+            return Optional.of(FileFormats.of(
+                    path, csv, layer, new ImportRules(id, category, duplicates, repair, moving, name, false)));
         } catch (IOException e) {
             entry.problem("file", "cannot be read: " + e.getMessage());
         } catch (IllegalArgumentException e) {
