@@ -33,8 +33,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The entry point of the {@code hereabouts} command. The exit code is 0 for success, 1 for a failure, and 2 for wrong
- * arguments or input. An error is printed on standard error as one line, plus a line for each problem in a file.
+ * The entry point of the {@code hereabouts} command. The exit code is 0 for success, 1 for a failure, 2 for wrong
+ * arguments or input, and 3 if memory has run out. An error is printed on standard error as one line, plus a line for
+ * each problem in a file.
  */
 @Command(
         name = "hereabouts",
@@ -78,6 +79,7 @@ public final class Hereabouts {
     static final int USAGE = 2;
 
     public static void main(String[] args) {
+        OutOfMemoryExit.watchUncaughtExceptions();
         // The output is always UTF-8. Without a locale, as in a cron job, Java would print '?' for non-ASCII
         // characters.
         System.exit(commandLine()

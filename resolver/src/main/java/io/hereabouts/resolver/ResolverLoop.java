@@ -224,7 +224,6 @@ final class ResolverLoop implements PerGeneration.Part {
                 mustRestore = true;
                 backOff();
             } catch (RuntimeException | Error e) {
-                // Even an OutOfMemoryError is retried, because another thread may have freed its memory since.
                 LOG.error("Unexpected failure; restoring the state", e);
                 endEpoch();
                 mustRestore = true;

@@ -55,6 +55,11 @@ class ScriptIT {
     }
 
     @Test
+    void shouldExitWhenTheHeapIsExhaustedWhateverOptionsTheUserAdds() {
+        assertThat(flags("-Xmx64m", "edge")).contains("-XX:+ExitOnOutOfMemoryError");
+    }
+
+    @Test
     void shouldLetTheUserOverrideCollectorCompilerAndHeap() {
         assertThat(flags("-XX:+UseG1GC -XX:TieredStopAtLevel=4 -Xmx64m", "pub"))
                 .contains("-XX:+UseG1GC", "-XX:TieredStopAtLevel=4", "-XX:MaxHeapSize=67108864");

@@ -93,7 +93,7 @@ final class ReplyWriter implements AutoCloseable {
                 try {
                     deliver(reply);
                 } catch (RuntimeException | Error e) {
-                    // Keep the thread alive after a bug or an OutOfMemoryError, or later replies would never be sent.
+                    // Keep the thread alive after a bug, or later replies would never be sent.
                     LOG.error("Failed to send a reply to edge {}", reply.edge, e);
                     drop(reply, "reply_failed");
                 }
