@@ -161,6 +161,28 @@ class AdministrationIT {
     }
 
     @Test
+    void shouldEndAPageByItsSizeWithoutSkippingToTheNextEdge() throws Exception {
+        String id = "a".repeat(60_000);
+        var large = client(first, id, "ann").connect();
+        for (int i = 0; i < 75; i++) {
+            large.subscribe("large/" + i, AT_LEAST_ONCE);
+        }
+        client(second, "later", "ann").connect().subscribe("later", AT_LEAST_ONCE);
+
+        JsonNode page = get("subscriptions?limit=1000");
+        int size = page.path("subscriptions").size();
+
+        assertThat(page.toString().length()).isLessThan(4_400_000);
+        assertThat(page.findValuesAsText("topicFilter")).doesNotContain("later");
+        assertThat(get("subscriptions?limit=1000&offset=" + size).findValuesAsText("topicFilter"))
+                .hasSize(page.path("total").asInt() - size)
+                .contains("later");
+        large.close();
+        await().untilAsserted(() ->
+                assertThat(get("clients?q=aaa").path("total").asInt()).isZero());
+    }
+
+    @Test
     void shouldServeTheSchemaRegistryWithoutCredentials() throws Exception {
         assertThat(new Http(firstHttp).get("/registry/subjects").body())
                 .contains(topicPrefix + "publications-value", topicPrefix + "deliveries.b-value");

@@ -166,7 +166,9 @@ async function listClients(signal) {
     );
     fill($('page'), total > 0 && `${number(offset + 1)} to ${number(offset + clients.length)} of ${number(total)}`);
     $('previous').disabled = offset === 0;
-    $('next').disabled = offset + PAGE >= total;
+    // A page can be short, if its clients have long ids.
+    $('next').disabled = offset + clients.length >= total;
+    $('next').onclick = () => turnTo(offset + clients.length);
 }
 
 const listFailed = (error) => fill($('clients-error'), error.message);
@@ -283,8 +285,8 @@ function showClient(id) {
                 subscriptions.map(subscriptionCard),
                 h(
                     'div.chips',
-                    first > 0 && turn('Previous subscriptions', first - PAGE),
-                    first + PAGE < total && turn('Next subscriptions', first + PAGE),
+                    first > 0 && turn('Previous subscriptions', Math.max(0, first - PAGE)),
+                    first + subscriptions.length < total && turn('Next subscriptions', first + subscriptions.length),
                 ),
             ]);
         } catch (error) {
@@ -315,7 +317,6 @@ const refresh = () =>
 if (session.permissions.administer) {
     $('client-search').oninput = () => turnTo(0);
     $('previous').onclick = () => turnTo(offset - PAGE);
-    $('next').onclick = () => turnTo(offset + PAGE);
     watch(['view'], poll(2000, refresh));
     // The browser's Back button can leave this view while the dialog is open, so the dialog closes with the view.
     watch(['view'], () => $('dialog').close());

@@ -38,8 +38,7 @@ public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) 
             .build();
 
     /** The JSON parser for responses. It ignores unknown fields, because the edge may run a newer release. */
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /**
      * The HTTP response of an edge.

@@ -18,6 +18,7 @@ import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientDirectory;
 import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.runtime.ops.ClientInfo;
 import io.hereabouts.runtime.ops.EdgeSummary;
 import io.hereabouts.runtime.ops.HttpStatusException;
@@ -158,14 +159,19 @@ public final class EdgeRoutes {
 
     private Page<ClientInfo> list(Caller caller, Map<String, String> query) {
         caller.require(Permission.ADMINISTER);
-        return clients.list(query.getOrDefault("q", ""), Paging.parse(query.get("offset"), query.get("limit")));
+        return bounded(
+                clients.list(query.getOrDefault("q", ""), Paging.parse(query.get("offset"), query.get("limit"))));
     }
 
     private Page<SubscriptionInfo> subscriptions(Caller caller, Map<String, String> query) {
         String client = query.get("client");
         requireOwnOrAdminister(caller, Optional.ofNullable(client).flatMap(sessions.directory()::find));
-        return clients.subscriptions(
-                client, Paging.parse(query.get("offset"), query.get("limit")), Disclosure.to(caller));
+        return bounded(clients.subscriptions(
+                client, Paging.parse(query.get("offset"), query.get("limit")), Disclosure.to(caller)));
+    }
+
+    private static <T> Page<T> bounded(Page<T> page) {
+        return new Page<>(page.total(), AnswerBudget.ofPage(EdgeClient.JSON).take(page.items().stream()));
     }
 
     private Diagnosis client(Caller caller, Map<String, String> query) {

@@ -7,6 +7,7 @@ import io.hereabouts.bridge.diagnostics.Paging;
 import io.hereabouts.bridge.diagnostics.Paging.Page;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.EdgeRegistry;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.runtime.ops.ClientInfo;
 import io.hereabouts.runtime.ops.EdgeSummary;
 import io.hereabouts.runtime.ops.HttpStatusException;
@@ -157,7 +158,7 @@ public final class Edges {
 
     /**
      * Fetches one page of a list that is spread over the edges. Asks each edge for the length of its list first, so
-     * that no edge sends more than its part of the page.
+     * that no edge sends more than its part of the page. The page ends early if its items are large.
      */
     private <T> Listing<T> list(String path, Map<String, String> query, Paging paging, TypeReference<Page<T>> type) {
         Map<String, String> unreachable = new TreeMap<>();
@@ -179,7 +180,9 @@ public final class Edges {
             }
         }
         List<T> items = new ArrayList<>();
-        parts.forEach(part -> items.addAll(read.apply(part.join()).items()));
+        // An edge ends its part early when it has spent the same budget, so no item of a later edge follows a gap.
+        AnswerBudget budget = AnswerBudget.ofPage(EdgeClient.JSON);
+        parts.forEach(part -> items.addAll(budget.take(read.apply(part.join()).items().stream())));
         return new Listing<>(total, items, unreachable);
     }
 

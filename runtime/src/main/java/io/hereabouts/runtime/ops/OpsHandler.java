@@ -1,6 +1,7 @@
 package io.hereabouts.runtime.ops;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -148,7 +149,7 @@ final class OpsHandler extends Handler.Abstract {
         return new Answer(500, TEXT, failure + "\n");
     }
 
-    private Answer answer(Served served, Request request) throws JsonProcessingException {
+    private Answer answer(Served served, Request request) {
         if (isFromWebPage(request.getHeaders())) {
             return new Answer(
                     403,
@@ -166,7 +167,7 @@ final class OpsHandler extends Handler.Abstract {
                                     .getHostAddress()));
             return answer == null
                     ? new Answer(204, TEXT, "")
-                    : new Answer(200, JSON, MAPPER.writeValueAsString(answer) + "\n");
+                    : new Answer(200, JSON, new String(AnswerBudget.write(MAPPER, answer), UTF_8) + "\n");
         } catch (HttpStatusException e) {
             return new Answer(e.status(), TEXT, e.getMessage() + "\n");
         } catch (IllegalArgumentException e) {

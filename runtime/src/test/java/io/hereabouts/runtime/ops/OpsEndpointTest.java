@@ -20,6 +20,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,15 @@ class OpsEndpointTest {
         @Override
         public List<String> notReady() {
             return notReady;
+        }
+    }
+
+    @Test
+    void shouldRefuseAnAnswerThatIsTooLargeWithoutBuildingIt() throws Exception {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
+            endpoint.serve("GET", "/huge", List.of(), request -> Collections.nCopies(50_000, "x".repeat(1 << 20)));
+
+            assertThat(get(endpoint, "/huge").statusCode()).isEqualTo(422);
         }
     }
 
