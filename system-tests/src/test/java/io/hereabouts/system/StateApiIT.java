@@ -136,7 +136,7 @@ class StateApiIT {
                 Framing.encode(new EntityState(
                         TIME + 60_000,
                         null,
-                        List.of(new StatePayload("air", TIME, UTF_8.encode("{\"wind\": {\"speed\": 3.5}}"))),
+                        List.of(new StatePayload("air", TIME + 20_000, UTF_8.encode("{\"wind\": {\"speed\": 3.5}}"))),
                         List.of(),
                         List.of())));
         write("bad", new byte[] {1, 2, 3});
@@ -327,11 +327,17 @@ class StateApiIT {
 
         assertThat(gdal.ogrinfo("-oo", "PAGE_SIZE=1", ogc(), "state"))
                 .contains("id (String) = van/1 +%", "POINT (13.4 52.5)", "speed (Real) = 57", "text (String) = 1 2")
-                .contains("lastHeard (DateTime) = 2026/05/04 10:15:00+00", "geofences (String) = depot/1")
+                .contains("eventTime (DateTime) = 2026/05/04 10:15:00+00", "geofences (String) = depot/1")
                 .contains("wind.speed (Real) = 3.5");
-        assertThat(gdal.ogrinfo("-q", "-where", "lastHeard > '2026-05-04T10:15:30'", ogc(), "state"))
-                .containsOnlyOnce("OGRFeature")
-                .contains("weather/1");
+        for (String time : List.of("eventTime > '2026-05-04T10:15:10'", "lastHeard > '2026/05/04 10:15:30'")) {
+            assertThat(gdal.ogrinfo("-q", "-where", time, ogc(), "state"))
+                    .containsOnlyOnce("OGRFeature")
+                    .contains("weather/1");
+        }
+        assertThat(admin.send("GET", "../ogc/collections/state/items?datetime=2026-05-04T10:15:30Z/..", "")
+                        .body())
+                .asString(UTF_8)
+                .contains("\"numberReturned\":0");
     }
 
     @Test

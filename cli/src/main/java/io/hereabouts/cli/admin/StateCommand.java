@@ -109,14 +109,13 @@ public final class StateCommand implements Callable<Integer> {
     @Option(
             names = "--max-age",
             paramLabel = "SECONDS",
-            description = "only entities that have published within this time")
+            description = "only entities whose fix, or else newest payload, is at most this old")
     private @Nullable String maxAge;
 
     @Option(
             names = "--filter",
             paramLabel = "CEL",
-            description =
-                    "only entities with a last payload that satisfies this expression, such as 'payload.speed > 50'")
+            description = "only entities whose newest values satisfy this expression, such as 'payload.speed > 50'")
     private @Nullable String filter;
 
     @Option(
@@ -243,7 +242,7 @@ public final class StateCommand implements Callable<Integer> {
     }
 
     private Object[] columns() {
-        return withDistance("DISTANCE", "ENTITY", "PLACE", "LAST HEARD", "GEOFENCES", "SILENT", "LAST PAYLOAD");
+        return withDistance("DISTANCE", "ENTITY", "PLACE", "EVENT TIME", "GEOFENCES", "SILENT", "LAST PAYLOAD");
     }
 
     private Object[] cells(JsonNode feature) {
@@ -254,7 +253,7 @@ public final class StateCommand implements Callable<Integer> {
                 Math.round(properties.path("distance").asDouble()) + " m",
                 feature.path("id").asText(),
                 place(feature.path("geometry")),
-                properties.path("lastHeard").asText().replaceFirst("\\.\\d+", ""),
+                properties.path("eventTime").asText().replaceFirst("\\.\\d+", ""),
                 joined(properties.path("geofences").findValuesAsText("geofence").stream()),
                 joined(properties.path("silent").valueStream().map(JsonNode::asText)),
                 payload.length() > MAX_PAYLOAD_CHARACTERS

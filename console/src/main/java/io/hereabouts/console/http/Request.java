@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.runtime.ops.BufferingHandler;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.QueryParameters;
@@ -136,6 +137,23 @@ public final class Request {
             throw new HttpStatusException(
                     400, "body: is not JSON: " + e.getOriginalMessage().replaceAll("Source: [^;]*; ", ""));
         }
+    }
+
+    /** Answers with status 200 and JSON, unless {@code answer} is null. */
+    void send(@Nullable Object answer) throws IOException {
+        if (answer != null) {
+            send("application/json", answer);
+        }
+    }
+
+    /**
+     * Answers with status 200 and JSON. The answer is compressed and buffered before this method returns.
+     *
+     * @throws HttpStatusException 422 if the answer is {@linkplain AnswerBudget#write too large}
+     */
+    public void send(String mediaType, Object answer) throws IOException {
+        byte[] json = AnswerBudget.write(JSON, answer);
+        http.status(200).contentType(mediaType).outputStream().write(json);
     }
 
     /** Returns the unparsed body. */

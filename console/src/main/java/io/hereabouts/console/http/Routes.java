@@ -94,10 +94,7 @@ public final class Routes {
             Request request = logins.authenticate(http.status(204));
             Shares.Permit permit = requests.acquire(request.caller().owner());
             try (permit) {
-                Object answer = endpoint.answer(request);
-                if (answer != null) {
-                    http.status(200).json(answer);
-                }
+                request.send(endpoint.answer(request));
             }
         };
         if (method.equals(HandlerType.GET)) {
@@ -105,6 +102,20 @@ public final class Routes {
         } else {
             routes.addHttpHandler(method, path, handler);
         }
+    }
+
+    /**
+     * Returns an endpoint that holds a permit while it computes its answer and converts it to JSON. The permits thus
+     * also limit the memory of answers, so every endpoint with large answers must be limited.
+     */
+    public static Endpoint limited(Shares permits, Endpoint endpoint) {
+        return request -> {
+            Shares.Permit permit = permits.acquire(request.caller().owner());
+            try (permit) {
+                request.send(endpoint.answer(request));
+                return null;
+            }
+        };
     }
 
     /**

@@ -47,6 +47,9 @@ final class LiveBuffer {
     private static final int MAX_PAYLOAD_BYTES = 4_096;
     private static final int MAX_BATCH_PAYLOAD_BYTES = 2 << 20;
 
+    /** The maximum length of the ids and topic names of all changes in one batch, in characters. */
+    private static final int MAX_BATCH_NAME_LENGTH = 1 << 20;
+
     /**
      * One line of the live stream, with the messages and changes since the previous batch.
      *
@@ -75,6 +78,7 @@ final class LiveBuffer {
     private Map<String, Fix> fixes = new HashMap<>();
     private Map<Key, StatePayload> payloads = new LinkedHashMap<>();
     private long payloadBytes;
+    private long nameLength;
     private long received;
     private long listed;
 
@@ -102,14 +106,21 @@ final class LiveBuffer {
         if ((entity.isEmpty() && location.isEmpty()) || Math.max(thing.length(), topic.length()) > EntityId.MAX_BYTES) {
             return;
         }
+        Key key = new Key(thing, topic);
+        if (!payloads.containsKey(key) && nameLength >= MAX_BATCH_NAME_LENGTH) {
+            return;
+        }
+        int changesBefore = fixes.size() + payloads.size();
         long eventTime = LiveMessage.eventTime(publish, names, arrival).toEpochMilli();
         if (location.isPresent() && (fixes.size() < MAX_CHANGES || fixes.containsKey(thing))) {
             advance(new Key(thing, ""), eventTime, arrival)
                     .ifPresent(time -> fixes.put(thing, new Fix(location.get(), time)));
         }
-        Key key = new Key(thing, topic);
         if (payloads.size() < MAX_CHANGES || payloads.containsKey(key)) {
             advance(key, eventTime, arrival).ifPresent(time -> keep(key, time, publish));
+        }
+        if (fixes.size() + payloads.size() > changesBefore) {
+            nameLength += thing.length() + topic.length();
         }
     }
 
@@ -162,6 +173,7 @@ final class LiveBuffer {
             fixes = new HashMap<>();
             payloads = new LinkedHashMap<>();
             payloadBytes = 0;
+            nameLength = 0;
         }
         Map<String, Thing> things = new LinkedHashMap<>();
         newFixes.forEach((id, fix) -> things.put(

@@ -2,9 +2,10 @@ package io.hereabouts.console.live;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.console.http.Request;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -45,6 +46,9 @@ record LiveMessage(
     private static final int MAX_LENGTH = 4_096;
     private static final int MAX_PROPERTIES = 64;
 
+    /** The budget for the user properties of a message, and also for its events. */
+    private static final int LIST_BYTES = 16 << 10;
+
     static LiveMessage of(Mqtt5Publish publish, UserPropertyNames names, Instant at) {
         ByteBuffer payload = publish.getPayload().orElse(ByteBuffer.allocate(0));
         String text = text(payload);
@@ -55,19 +59,24 @@ record LiveMessage(
                 cut(publish.getTopic()),
                 publish.getQos().getCode(),
                 publish.isRetain(),
-                values(publish, names.entity()).findFirst().orElse(null),
-                values(publish, names.detect()).toList(),
+                values(publish, names.entity())
+                        .findFirst()
+                        .map(LiveMessage::cut)
+                        .orElse(null),
+                first(values(publish, names.detect()).map(LiveMessage::cut)),
                 text == null ? base64(payload) : text,
                 text == null,
                 payload.remaining(),
-                publish.getUserProperties().asList().stream()
-                        .limit(MAX_PROPERTIES)
-                        .map(each -> List.of(cut(each.getName()), cut(each.getValue())))
-                        .toList(),
+                first(publish.getUserProperties().asList().stream()
+                        .map(each -> List.of(cut(each.getName()), cut(each.getValue())))),
                 publish.getContentType().map(LiveMessage::cut).orElse(null),
                 publish.getResponseTopic().map(LiveMessage::cut).orElse(null),
                 publish.getCorrelationData().map(LiveMessage::base64).orElse(null),
                 expiry.isPresent() ? expiry.getAsLong() : null);
+    }
+
+    private static <T> List<T> first(Stream<T> items) {
+        return new AnswerBudget(Request.JSON, LIST_BYTES).take(items.limit(MAX_PROPERTIES));
     }
 
     /** Returns the time in the user property {@code event-time}, or {@code arrival} if there is no valid one. */
@@ -107,7 +116,7 @@ record LiveMessage(
         return bytes.slice(bytes.position(), Math.min(bytes.remaining(), MAX_LENGTH));
     }
 
-    private static String cut(MqttUtf8String string) {
+    private static String cut(Object string) {
         String text = string.toString();
         return text.substring(0, Math.min(text.length(), MAX_LENGTH));
     }

@@ -10,7 +10,6 @@ import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
-import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
@@ -27,6 +26,7 @@ import io.hereabouts.resolver.world.StageFilterHint;
 import io.hereabouts.resolver.world.UnresolvableException;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -54,9 +54,11 @@ import org.locationtech.jts.geom.GeometryFactory;
  */
 public final class ResolveApi {
 
-    // These two limits apply to each list of features in a response.
+    /** The maximum length of each list of features in a response. */
     private static final int MAX_FEATURES = 5_000;
-    private static final int MAX_VERTICES = 200_000;
+
+    /** The budget for all features of a response. Each stage gets an equal part for each of its two lists. */
+    private static final int FEATURE_BYTES = 16 << 20;
 
     private static final int CIRCLE_SIDES = 90;
     private static final int RESOLUTIONS = 2;
@@ -91,17 +93,13 @@ public final class ResolveApi {
     }
 
     public void addTo(Routes routes) {
-        routes.add(
-                HandlerType.POST,
-                "/api/resolve",
-                Permission.READ_WORLD,
-                request -> resolutions.call(request.caller().owner(), () -> resolve(request)));
+        routes.add(HandlerType.POST, "/api/resolve", Permission.READ_WORLD, Routes.limited(resolutions, this::resolve));
         routes.addSelfAuthorizing(HandlerType.POST, "/api/constraint", request -> {
             Caller caller = request.caller();
             caller.require(
                     caller.subscribes() || caller.may(Permission.READ_WORLD),
                     "a grant to subscribe or the permission " + Permission.READ_WORLD);
-            return checks.call(caller.owner(), () -> check(request));
+            return Routes.limited(checks, this::check).answer(request);
         });
     }
 
@@ -116,9 +114,10 @@ public final class ResolveApi {
             throws WorldUnavailableException {
         WorldIndex index = indexed.recent();
         List<ResolvedStage> stages = new ArrayList<>();
+        int bytes = FEATURE_BYTES / 2 / descriptor.stages().size();
         for (int i = 0; i < descriptor.stages().size(); i++) {
             Stage stage = descriptor.stages().get(i);
-            List<Feature> references = features(index, stage.named());
+            List<Feature> references = new ArrayList<>(features(index, stage.named(), bytes));
             for (Reference reference : stage.references()) {
                 if (reference instanceof Reference.ToGeometry inline) {
                     references.add(Feature.of(GeometryCodec.readWkt(inline.wkt())));
@@ -126,7 +125,11 @@ public final class ResolveApi {
             }
             List<EntityId> ids = resolution.stages().get(i);
             stages.add(new ResolvedStage(
-                    ids.size(), descriptor.select().contains(i), stage.moving(), references, features(index, ids)));
+                    ids.size(),
+                    descriptor.select().contains(i),
+                    stage.moving(),
+                    references,
+                    features(index, ids, bytes)));
         }
         List<String> warnings = Stream.concat(
                         CategoryWarning.in(descriptor, resolution, world).stream()
@@ -136,17 +139,13 @@ public final class ResolveApi {
         return new Resolved(resolution.worldVersion(), resolution.selected().size(), warnings, stages);
     }
 
-    private static List<Feature> features(WorldIndex index, List<EntityId> ids) {
-        List<Feature> features = new ArrayList<>();
-        int vertices = 0;
-        for (int i = 0; i < Math.min(ids.size(), MAX_FEATURES) && vertices < MAX_VERTICES; i++) {
-            PhysicalEntity entity = index.entity(ids.get(i)).orElse(null);
-            if (entity != null) {
-                features.add(Feature.of(entity.with(EntityProperties.NONE)));
-                vertices += entity.geometry().getNumPoints();
-            }
-        }
-        return features;
+    private static List<Feature> features(WorldIndex index, List<EntityId> ids, int bytes) {
+        return new AnswerBudget(Request.JSON, bytes)
+                .take(ids.stream()
+                        .limit(MAX_FEATURES)
+                        .map(index::entity)
+                        .filter(Optional::isPresent)
+                        .map(entity -> Feature.of(entity.orElseThrow().with(EntityProperties.NONE))));
     }
 
     /**

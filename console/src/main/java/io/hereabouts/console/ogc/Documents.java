@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.console.http.Request;
 import io.hereabouts.console.ogc.FeatureCollection.Item;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import java.net.URLEncoder;
 import java.time.Instant;
@@ -33,14 +35,6 @@ final class Documents {
 
     private static final String CONFORMANCE = "http://www.opengis.net/spec/ogcapi-features-1/1.0/conf/";
     private static final String CRS84 = "http://www.opengis.net/def/crs/OGC/1.3/CRS84";
-
-    /**
-     * The approximate maximum size of a page's JSON. A page that reaches this size has fewer features than its limit.
-     */
-    private static final int MAX_PAGE_BYTES = 4 << 20;
-
-    private static final int VERTEX_BYTES = 40;
-    private static final int PROPERTY_BYTES = 8;
 
     /** The body of a response and its media type. */
     record Document(String mediaType, JsonNode content) {}
@@ -82,13 +76,19 @@ final class Documents {
         return new Document(OPENAPI, definition);
     }
 
-    /** Returns the descriptions of these collections. */
+    /**
+     * Returns the descriptions of these collections. The standard has no pages for this list, so categories are left
+     * out once it is as large as a page.
+     */
     Document collections(List<FeatureCollection> collections) throws InterruptedException {
         ObjectNode list = object();
         link(list, "self", JSON, root + "/collections");
         ArrayNode descriptions = list.putArray("collections");
+        AnswerBudget bytes = AnswerBudget.ofPage(Request.JSON);
         for (FeatureCollection collection : collections) {
-            descriptions.add(collection(collection).content());
+            if (!bytes.isSpent() || collection instanceof StateCollection) {
+                descriptions.add(bytes.charge(collection(collection).content()));
+            }
         }
         return new Document(JSON, list);
     }
@@ -161,12 +161,10 @@ final class Documents {
         ObjectNode page = object().put("type", "FeatureCollection");
         ArrayNode features = page.putArray("features");
         String last = query.after();
-        long bytes = 0;
-        while (features.size() < query.limit() && bytes < MAX_PAGE_BYTES && matches.hasNext()) {
+        AnswerBudget bytes = AnswerBudget.ofPage(Request.JSON);
+        while (features.size() < query.limit() && !bytes.isSpent() && matches.hasNext()) {
             Item item = matches.next();
-            ObjectNode feature = feature(item, fields, isFirstPage && features.isEmpty());
-            features.add(feature);
-            bytes += bytes(item, feature);
+            features.add(bytes.charge(feature(item, fields, isFirstPage && features.isEmpty())));
             last = item.id();
         }
 
@@ -210,16 +208,6 @@ final class Documents {
                 .put("id", item.id())
                 .putPOJO("geometry", item.geometry().isEmpty() ? null : item.geometry())
                 .set("properties", fields.write(item.properties().get(), withAllFields));
-    }
-
-    private static long bytes(Item item, ObjectNode feature) {
-        return (long) VERTEX_BYTES * item.geometry().getNumPoints()
-                + feature.path("properties")
-                        .propertyStream()
-                        .mapToLong(each -> PROPERTY_BYTES
-                                + each.getKey().length()
-                                + each.getValue().asText().length())
-                        .sum();
     }
 
     private static int count(Iterator<Item> items) {

@@ -3,9 +3,10 @@ package io.hereabouts.console.ogc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -25,6 +26,16 @@ final class Fields {
     private static final int MAX_FIELDS = 1_900;
 
     private static final int MAX_NAME_LENGTH = 256;
+
+    /** The number of names that are counted during a scan. Beyond it, the half with the fewest votes is forgotten. */
+    private static final int MAX_CANDIDATES = 20_000;
+
+    private record Candidate(Type type, double votes) {
+
+        Candidate plus(Candidate other) {
+            return new Candidate(type == other.type ? type : Type.TEXT, votes + other.votes);
+        }
+    }
 
     enum Type {
         TEXT,
@@ -49,18 +60,38 @@ final class Fields {
      * Discovers the fields by scanning all features. A property whose values have different types gets the type
      * {@code TEXT}.
      *
+     * <p>If there are too many names, those with the most votes are kept. Each feature has one vote, which is divided
+     * among its properties, so a device with thousands of names cannot displace the few names of another device.
+     *
      * @param fixed the fields that the collection always has; they come first
      */
     Fields(Map<String, Type> fixed, Stream<FeatureCollection.Item> items) {
-        SortedMap<String, Type> found = new TreeMap<>();
-        items.forEach(item -> item.properties().get().forEach((name, value) -> {
-            boolean fits = found.size() < MAX_FIELDS && name.length() <= MAX_NAME_LENGTH;
-            if (!fixed.containsKey(name) && (fits || found.containsKey(name))) {
-                found.merge(name, Type.of(value), (first, second) -> first == second ? first : Type.TEXT);
+        Map<String, Candidate> found = new HashMap<>();
+        items.forEach(item -> {
+            Map<String, JsonNode> properties = item.properties().get();
+            properties.forEach((name, value) -> {
+                if (!fixed.containsKey(name) && name.length() <= MAX_NAME_LENGTH) {
+                    found.merge(name, new Candidate(Type.of(value), 1.0 / properties.size()), Candidate::plus);
+                }
+            });
+            if (found.size() > MAX_CANDIDATES) {
+                keepBest(found, MAX_CANDIDATES / 2);
             }
-        }));
+        });
+        keepBest(found, MAX_FIELDS);
         this.types = new LinkedHashMap<>(fixed);
-        types.putAll(found);
+        new TreeMap<>(found).forEach((name, candidate) -> types.put(name, candidate.type()));
+    }
+
+    private static void keepBest(Map<String, Candidate> found, int count) {
+        found.entrySet().stream()
+                .sorted(Comparator.comparingDouble((Map.Entry<String, Candidate> each) ->
+                                -each.getValue().votes())
+                        .thenComparing(Map.Entry::getKey))
+                .skip(count)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(found::remove);
     }
 
     /**

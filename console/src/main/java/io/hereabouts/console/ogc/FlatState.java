@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.hereabouts.console.http.Excerpt;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +44,9 @@ final class FlatState {
      */
     private static final int MAX_PREFIX_LENGTH = 100;
 
+    /** The maximum length of a {@link #label}, which can be repeated in the name of each field. */
+    private static final int MAX_LABEL_LENGTH = 64;
+
     /** The bound below which a double represents every integer exactly. */
     private static final double MAX_EXACT = 0x1p53;
 
@@ -59,9 +63,10 @@ final class FlatState {
 
     private static Map<String, Fields.Type> fixed() {
         Map<String, Fields.Type> fixed = new LinkedHashMap<>();
-        fixed.put("lastHeard", Fields.Type.TIME);
-        // fixTime is declared as text, because GDAL turns a condition on any field of type TIME into the parameter
-        // datetime, which tests lastHeard.
+        fixed.put("eventTime", Fields.Type.TIME);
+        // The other times are declared as text, because GDAL turns a condition on any field of type TIME into the
+        // parameter datetime, which tests eventTime.
+        fixed.put("lastHeard", Fields.Type.TEXT);
         fixed.put("fixTime", Fields.Type.TEXT);
         fixed.put("accuracy", Fields.Type.NUMBER);
         Stream.of("categories", "geofences", "silent", "topics").forEach(name -> fixed.put(name, Fields.Type.TEXT));
@@ -76,7 +81,7 @@ final class FlatState {
     static Map<String, JsonNode> of(JsonNode feature) {
         JsonNode state = feature.path("properties");
         Map<String, JsonNode> row = new LinkedHashMap<>();
-        Stream.of("lastHeard", "fixTime", "accuracy")
+        Stream.of("eventTime", "lastHeard", "fixTime", "accuracy")
                 .filter(state::hasNonNull)
                 .forEach(name -> row.put(name, state.get(name)));
         join(row, "categories", state.path("categories").valueStream());
@@ -112,6 +117,9 @@ final class FlatState {
                 .forEach(last -> {
                     String label = label(last.path("topic").asText(), entity);
                     JsonNode payload = parse(last.path("payload"));
+                    if (last.path("encoding").asText().equals("omitted")) {
+                        return;
+                    }
                     Map<String, JsonNode> flat = new HashMap<>();
                     flatten(payload.isObject() ? "" : label, payload, flat);
                     flat.forEach((name, value) -> oldestFirst
@@ -125,6 +133,7 @@ final class FlatState {
                 values.forEach(each -> fields.put(each.label() + "." + name, each.value()));
             }
         });
+        fields.values().removeIf(JsonNode::isNull);
         return fields;
     }
 
@@ -135,9 +144,10 @@ final class FlatState {
      */
     private static String label(String topic, String entity) {
         List<String> ofEntity = List.of(entity.split("/", -1));
-        return Stream.of(topic.split("/", -1))
+        String label = Stream.of(topic.split("/", -1))
                 .filter(level -> !ofEntity.contains(level) && !level.chars().allMatch(Character::isDigit))
                 .reduce("value", (earlier, later) -> later);
+        return Excerpt.of(label, MAX_LABEL_LENGTH);
     }
 
     private static JsonNode parse(JsonNode payload) {
@@ -155,7 +165,7 @@ final class FlatState {
     private static void flatten(String name, JsonNode value, Map<String, JsonNode> flat) {
         if (value.isObject() && name.length() <= MAX_PREFIX_LENGTH) {
             value.forEachEntry((field, inner) -> flatten(name.isEmpty() ? field : name + "." + field, inner, flat));
-        } else if (!value.isNull()) {
+        } else {
             flat.put(name.isEmpty() ? "value" : name, scalar(value));
         }
     }

@@ -86,10 +86,7 @@ public final class OgcApi {
             Shares.Permit permit = readers.acquire(request.caller().owner());
             try (permit) {
                 Document document = resource.read(new Documents(origin + ROOT), request);
-                request.http()
-                        .status(200)
-                        .contentType(document.mediaType())
-                        .result(Request.JSON.writeValueAsBytes(document.content()));
+                request.send(document.mediaType(), document.content());
                 return null;
             }
         });

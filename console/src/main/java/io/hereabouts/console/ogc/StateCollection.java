@@ -1,6 +1,6 @@
 package io.hereabouts.console.ogc;
 
-import io.hereabouts.console.state.LatestState;
+import io.hereabouts.console.state.EntityStates;
 import io.hereabouts.resolver.world.WorldUnavailableException;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -9,7 +9,7 @@ import org.locationtech.jts.geom.Envelope;
 
 /**
  * The OGC collection of the latest state of all entities. Its features are derived from those of {@code /api/state}, so
- * they disclose no additional data. The time of a feature is the entity's {@code lastHeard}. Thread-safe.
+ * they disclose no additional data. The time of a feature is the entity's {@code eventTime}. Thread-safe.
  */
 final class StateCollection extends FeatureCollection {
 
@@ -22,12 +22,12 @@ final class StateCollection extends FeatureCollection {
      */
     private static final int PAUSE_PER_SCAN = 4;
 
-    private final LatestState state;
+    private final EntityStates state;
 
     private volatile @Nullable Fields fields;
     private long nextScan;
 
-    StateCollection(LatestState state) {
+    StateCollection(EntityStates state) {
         this.state = state;
     }
 
@@ -52,7 +52,7 @@ final class StateCollection extends FeatureCollection {
                 .map(entity -> new Item(
                         entity.id(),
                         entity.geometry(),
-                        OptionalLong.of(entity.lastHeard()),
+                        OptionalLong.of(entity.eventTime()),
                         () -> FlatState.of(entity.feature())));
     }
 

@@ -1,6 +1,5 @@
 package io.hereabouts.console.state;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.cost.TooComplexException;
@@ -30,16 +29,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.UUID;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The state is loaded from Kafka in the background. An answer would omit entities before loading is complete, so a
  * query waits for up to five seconds, and then fails with an {@link HttpStatusException} with status 503.
  */
-public final class LatestState implements AutoCloseable {
+public final class LatestState implements EntityStates, AutoCloseable {
 
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(3);
@@ -136,9 +131,10 @@ public final class LatestState implements AutoCloseable {
         List<String> warnings = new ArrayList<>();
         ObjectNode behind = prepare(warnings);
         joinWorld(warnings);
+        ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
         Page page;
         try {
-            page = query.run(table, deadline("narrow the query with within or bbox"));
+            page = query.run(table, deadline("narrow the query with within or bbox"), collection.putArray("features"));
         } catch (TooComplexException e) {
             throw new HttpStatusException(422, String.valueOf(e.getMessage()));
         }
@@ -147,9 +143,6 @@ public final class LatestState implements AutoCloseable {
             warnings.add("the filter did not see the payloads of " + table.evicted()
                     + " entities, which do not fit into memory; give the console a larger heap (-Xmx)");
         }
-        ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
-        ArrayNode features = collection.putArray("features");
-        page.matches().forEach(match -> features.add(StateFeatures.of(match.entity(), match.metres())));
         collection.put("next", Objects.toString(page.next(), null));
         return complete(collection, behind, warnings);
     }
@@ -228,22 +221,16 @@ public final class LatestState implements AutoCloseable {
         };
     }
 
-    /** Returns the number of entities that have a latest state. */
+    @Override
     public int size() {
-        return table.byId().size();
+        return table.size();
     }
 
-    /**
-     * Returns the entities whose id is greater than or equal to {@code id}, sorted by id. The stream is not a snapshot:
-     * it reads each entity's current state when it reaches that entity.
-     */
+    @Override
     public Stream<Page.Match> from(String id) throws WorldUnavailableException, InterruptedException {
         prepare(new ArrayList<>());
         join.update();
-        // The stream is built from an iterator, because the sub-map's own stream would first count all its entries.
-        Iterator<StateRow> rows = table.byId().tailMap(id, true).values().iterator();
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false)
-                .map(row -> new Page.Match(row, OptionalDouble.empty()));
+        return table.from(id);
     }
 
     /**

@@ -3,10 +3,13 @@ package io.hereabouts.console.state;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.console.http.Request;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.map.Clusters;
+import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.schemas.avro.StatePayload;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,6 +21,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +43,10 @@ record Overview(
         int limit,
         boolean hasNames) {
 
-    /**
-     * The maximum size of the payloads in the list, and also in the markers. Further entities are sent without
-     * payloads.
-     */
-    private static final int MAX_PAYLOAD_BYTES = 1 << 20;
+    /** The budget for the entities with details in the list, and also for those in the markers. */
+    private static final int DETAIL_BYTES = 2 << 20;
+
+    private static final int LIST_ITEM_BYTES = 100;
 
     /**
      * The order of the list. Entities with a fix, such as vehicles, come before fixed sensors. Numbers in ids are
@@ -126,25 +129,45 @@ record Overview(
 
     private @Nullable String name(StateRow row) {
         PhysicalEntity physical = row.physical();
-        return physical == null || !hasNames
-                ? null
-                : physical.properties().displayName().orElse(null);
+        return physical == null || !hasNames ? null : WorldIndex.name(physical);
     }
 
+    /**
+     * Adds a Feature for each marker. The smallest entities get their details first, so that a few huge entities cannot
+     * take the details away from the others.
+     */
     private void write(List<Markers.Marker> markers, ArrayNode features) {
-        long bytes = 0;
-        for (Markers.Marker marker : markers) {
-            StateRow row = marker.entity();
-            // A shared marker has no payloads, because those of one entity would not describe the other entities.
-            boolean hasPayloads = marker.count() == 1 && bytes <= MAX_PAYLOAD_BYTES;
-            bytes += hasPayloads ? row.payloads().bytes() : 0;
-            ObjectNode feature = hasPayloads
-                    ? StateFeatures.of(row, OptionalDouble.empty())
-                    : StateFeatures.withoutPayloads(row, OptionalDouble.empty());
-            feature.putPOJO("geometry", marker.point());
-            feature.withObjectProperty("properties").put("name", name(row)).put("count", marker.count());
-            features.add(feature);
-        }
+        int[] sizes = markers.stream()
+                .mapToInt(marker -> sizeOfDetails(marker.entity()))
+                .toArray();
+        ObjectNode[] written = new ObjectNode[sizes.length];
+        AnswerBudget details = new AnswerBudget(Request.JSON, DETAIL_BYTES);
+        IntStream.range(0, sizes.length)
+                .boxed()
+                .sorted(Comparator.comparingInt(i -> sizes[i]))
+                .forEachOrdered(i -> {
+                    Markers.Marker marker = markers.get(i);
+                    // A shared marker has no details, because those of one entity would not describe the other
+                    // entities.
+                    written[i] = marker.count() == 1 && !details.isSpent()
+                            ? details.charge(feature(marker, StateFeatures.of(marker.entity(), OptionalDouble.empty())))
+                            : feature(marker, StateFeatures.withoutDetails(marker.entity(), OptionalDouble.empty()));
+                });
+        features.addAll(List.of(written));
+    }
+
+    private static int sizeOfDetails(StateRow row) {
+        PhysicalEntity physical = row.physical();
+        int categories = physical == null ? 0 : physical.categories().size();
+        return row.payloads().bytes() + LIST_ITEM_BYTES * (row.geofences().size() + categories);
+    }
+
+    private ObjectNode feature(Markers.Marker marker, ObjectNode state) {
+        state.putPOJO("geometry", marker.point());
+        state.withObjectProperty("properties")
+                .put("name", name(marker.entity()))
+                .put("count", marker.count());
+        return state;
     }
 
     /**

@@ -8,6 +8,7 @@ import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.world.EntitiesApi;
 import io.hereabouts.console.world.EntitySearch;
+import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldUnavailableException;
@@ -36,7 +37,12 @@ public final class OverviewApi {
     private record Events(List<NamedEvent> events, List<String> warnings) {}
 
     private record NamedEvent(
-            String event, String entity, @Nullable String geofence, @Nullable String geofenceName, String time) {
+            String event,
+            String entity,
+            @Nullable String geofence,
+            @Nullable String geofenceName,
+            String time,
+            boolean replayed) {
 
         private String searchedText() {
             return String.join(" ", event, entity, Objects.toString(geofence, ""), Objects.toString(geofenceName, ""));
@@ -75,12 +81,8 @@ public final class OverviewApi {
     }
 
     public void addTo(Routes routes) {
-        routes.add(HandlerType.GET, "/api/overview", Permission.READ_STATE, this::overview);
-        routes.add(
-                HandlerType.GET,
-                "/api/events",
-                Permission.READ_STATE,
-                request -> eventSearches.call(request.caller().owner(), () -> events(request)));
+        routes.add(HandlerType.GET, "/api/overview", Permission.READ_STATE, Routes.limited(scans, this::overview));
+        routes.add(HandlerType.GET, "/api/events", Permission.READ_STATE, Routes.limited(eventSearches, this::events));
     }
 
     private Object overview(Request request) throws Exception {
@@ -95,7 +97,7 @@ public final class OverviewApi {
                 bbox.isEmpty() ? null : Request.parsed("bbox", () -> BoundingBox.parse(bbox)),
                 request.query("limit", DEFAULT_LIMIT, MAX_LIMIT),
                 request.caller().may(Permission.READ_WORLD));
-        return scans.call(request.caller().owner(), () -> state.overview(overview));
+        return state.overview(overview);
     }
 
     private Events events(Request request) {
@@ -104,7 +106,7 @@ public final class OverviewApi {
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
         // A text search also matches the names of geofences, which are looked up later, so the limit cannot be applied
         // yet.
-        List<RecentEvents.Event> candidates = events.find(
+        List<EventHistory.Event> candidates = events.find(
                 event -> (id.isEmpty() || id.equals(event.entity()) || id.equals(event.geofence()))
                         && !state.isAbsent(event.entity()),
                 request.query("q").isBlank() ? limit : Integer.MAX_VALUE);
@@ -121,7 +123,7 @@ public final class OverviewApi {
     }
 
     private static List<NamedEvent> select(
-            List<RecentEvents.Event> events, Map<String, Optional<String>> names, Predicate<String> search, int limit) {
+            List<EventHistory.Event> events, Map<String, Optional<String>> names, Predicate<String> search, int limit) {
         return events.stream()
                 .map(each -> new NamedEvent(
                         each.event(),
@@ -130,16 +132,17 @@ public final class OverviewApi {
                         Optional.ofNullable(each.geofence())
                                 .flatMap(id -> names.getOrDefault(id, Optional.empty()))
                                 .orElse(null),
-                        each.time()))
+                        each.time(),
+                        each.replayed()))
                 .filter(each -> search.test(each.searchedText()))
                 .limit(limit)
                 .toList();
     }
 
     /** Returns the display names of the events' geofences by id. */
-    private Map<String, Optional<String>> namesOf(List<RecentEvents.Event> events) throws WorldUnavailableException {
+    private Map<String, Optional<String>> namesOf(List<EventHistory.Event> events) throws WorldUnavailableException {
         List<String> ids = events.stream()
-                .map(RecentEvents.Event::geofence)
+                .map(EventHistory.Event::geofence)
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
@@ -149,8 +152,7 @@ public final class OverviewApi {
         if (!missing.isEmpty()) {
             world.entities(
                     missing.keySet().stream().map(EntityId::of).toList(),
-                    entity ->
-                            missing.put(entity.id().value(), entity.properties().displayName()));
+                    entity -> missing.put(entity.id().value(), Optional.ofNullable(WorldIndex.name(entity))));
             names.putAll(missing);
             known.putAll(missing);
         }

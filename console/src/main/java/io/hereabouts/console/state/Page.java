@@ -50,9 +50,9 @@ public record Page(List<Match> matches, @Nullable Cursor next) {
             return entity.geometry();
         }
 
-        /** Returns the time of the entity's last publication, in epoch milliseconds. */
-        public long lastHeard() {
-            return entity.lastHeard();
+        /** Returns the time of the entity's fix, or else of its newest payload, in epoch milliseconds. */
+        public long eventTime() {
+            return entity.eventTime();
         }
 
         /** Decodes the payloads, and returns the Feature that {@code /api/state} sends. */

@@ -3,8 +3,13 @@ package io.hereabouts.console.state;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -34,7 +39,22 @@ public final class PayloadJson {
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
 
+    private static final ObjectMapper TREES =
+            new ObjectMapper(PAYLOADS).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
     private PayloadJson() {}
+
+    /** Parses a payload. Returns a missing node if the payload was omitted or is not JSON. */
+    static JsonNode parse(StatePayload last) {
+        ByteBuffer bytes = last.getPayload();
+        try {
+            return bytes == null
+                    ? MissingNode.getInstance()
+                    : TREES.readTree(new ByteBufferBackedInputStream(bytes.duplicate()));
+        } catch (IOException e) {
+            return MissingNode.getInstance();
+        }
+    }
 
     /** Returns an object with {@code topic}, {@code time}, {@code encoding} and {@code payload}. */
     public static ObjectNode of(StatePayload last) {

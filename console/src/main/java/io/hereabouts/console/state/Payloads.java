@@ -4,6 +4,7 @@ import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ final class Payloads {
     }
 
     /**
-     * Decodes the payloads, with the most recently written payload last. Returns empty if they were evicted to save
+     * Decodes the payloads, and sorts them by their time, the newest last. Returns empty if they were evicted to save
      * memory.
      */
     Optional<List<StatePayload>> read() {
@@ -54,7 +55,9 @@ final class Payloads {
             return Optional.of(
                     bytes.length == 0
                             ? List.of()
-                            : Framing.decode(bytes, EntityState.class).getPayloads());
+                            : Framing.decode(bytes, EntityState.class).getPayloads().stream()
+                                    .sorted(Comparator.comparingLong(StatePayload::getTime))
+                                    .toList());
         } catch (UndecodableException e) {
             throw new IllegalStateException("Failed to decode a state record for the second time", e);
         }

@@ -73,7 +73,7 @@ public final class QueryParser {
         Location origin = read("near", QueryParser::location).orElse(null);
         Cursor after = read("after", Cursor::parse).orElse(Cursor.START);
         int limit = read("limit", text -> integer(text, 1, MAX_LIMIT)).orElse(DEFAULT_LIMIT);
-        long heardSince = read("max-age", text -> integer(text, 0, Integer.MAX_VALUE))
+        long notBefore = read("max-age", text -> integer(text, 0, Integer.MAX_VALUE))
                 .map(seconds -> now.minusSeconds(seconds).toEpochMilli())
                 .orElse(Long.MIN_VALUE);
         Category category = read("category", Category::of).orElse(null);
@@ -96,7 +96,7 @@ public final class QueryParser {
         }
         String prefix = parameters.getOrDefault("prefix", "");
         return new StateQuery(
-                new Selection(areas, members, prefix, category, inside, heardSince, filter), origin, after, limit);
+                new Selection(areas, members, prefix, category, inside, notBefore, filter), origin, after, limit);
     }
 
     /**

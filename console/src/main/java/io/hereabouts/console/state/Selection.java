@@ -8,10 +8,12 @@ import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.expression.ContentFilter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 
@@ -22,8 +24,8 @@ import org.locationtech.jts.geom.Envelope;
  * @param members the sorted ids of the entities in a neighborhood
  * @param prefix the text that the entity id must begin with
  * @param inside a geofence of a geofence collection; the tracker must have seen the entity enter it, and not exit
- * @param heardSince the minimum of the entity's {@code lastHeard}, in epoch milliseconds
- * @param filter a content filter that must be true for at least one of the entity's last payloads
+ * @param notBefore the minimum of the entity's {@link StateRow#eventTime}, in epoch milliseconds
+ * @param filter a content filter that must be true for the newest values in the entity's last payloads
  */
 record Selection(
         List<SearchArea> areas,
@@ -31,7 +33,7 @@ record Selection(
         String prefix,
         @Nullable Category category,
         @Nullable EntityId inside,
-        long heardSince,
+        long notBefore,
         @Nullable Filter filter) {
 
     static final Selection ALL = new Selection(List.of(), null, "", null, null, Long.MIN_VALUE, null);
@@ -45,6 +47,10 @@ record Selection(
     /**
      * A content filter that is evaluated on an entity's last payloads. The state does not store user properties, so the
      * CEL variable {@code properties} contains the entity's properties from the world model instead.
+     *
+     * <p>The payloads are {@linkplain NewestValues merged}, so the newest value of a field decides. A payload is left
+     * out of the merge if its topic name alone makes the expression false. {@code topic == 'a' && payload.value > 20}
+     * therefore tests the value on {@code a}, even if another topic name has a newer one.
      */
     static final class Filter {
 
@@ -78,13 +84,26 @@ record Selection(
                     .read()
                     .filter(all -> !all.isEmpty())
                     .orElseGet(() -> List.of(new StatePayload("", 0L, null)));
-            return payloads.stream()
-                    .map(each -> new ContentFilter.Input(
-                            each.getTopic(),
-                            entity.id(),
-                            properties,
-                            Objects.requireNonNullElse(each.getPayload(), NO_PAYLOAD)))
-                    .anyMatch(input -> passes(entity.id(), input));
+            Function<StatePayload, ContentFilter.Input> input = each -> new ContentFilter.Input(
+                    each.getTopic(),
+                    entity.id(),
+                    properties,
+                    Objects.requireNonNullElse(each.getPayload(), NO_PAYLOAD));
+            List<StatePayload> relevant = new ArrayList<>();
+            for (StatePayload each : payloads) {
+                ContentFilter.Verdict byTopic = expression.readsTopic()
+                        ? input.apply(new StatePayload(each.getTopic(), 0L, null))
+                                .test(expression)
+                        : ContentFilter.Verdict.FAILED;
+                if (byTopic == ContentFilter.Verdict.FAILED) {
+                    relevant.add(each);
+                } else if (byTopic == ContentFilter.Verdict.TRUE) {
+                    hasSucceeded = true;
+                    return true;
+                }
+            }
+            hasSucceeded |= relevant.isEmpty();
+            return NewestValues.of(relevant).stream().map(input).anyMatch(each -> passes(entity.id(), each));
         }
 
         private boolean passes(String entity, ContentFilter.Input input) {
@@ -124,7 +143,7 @@ record Selection(
     boolean contains(StateRow entity, WorkBudget budget) {
         budget.spend(STEPS_PER_TEST);
         PhysicalEntity physical = entity.physical();
-        return entity.lastHeard() >= heardSince
+        return entity.eventTime() >= notBefore
                 && entity.id().startsWith(prefix)
                 && (category == null || (physical != null && physical.isA(category)))
                 && (inside == null

@@ -35,6 +35,9 @@ public final class StateApi {
      */
     private final Shares searches = new Shares("searches of the state", 4, TIMEOUT);
 
+    /** Limits concurrent requests for one entity, whose geometry can have many megabytes. */
+    private final Shares lookups = new Shares("requests for the state of one entity", 8, Duration.ofSeconds(30));
+
     /** Allows one request to forget entities at a time, because each such request opens its own Kafka clients. */
     private final Shares forgetting = new Shares("requests to forget entities", 1, TIMEOUT);
 
@@ -45,12 +48,21 @@ public final class StateApi {
     }
 
     public void addTo(Routes routes) {
-        routes.add(HandlerType.GET, "/api/state", Permission.READ_STATE, request -> search(request, false));
+        routes.add(
+                HandlerType.GET,
+                "/api/state",
+                Permission.READ_STATE,
+                Routes.limited(searches, request -> search(request, false)));
         routes.add(HandlerType.POST, "/api/state", Permission.READ_STATE, request -> {
             request.caller().require(Permission.READ_WORLD);
-            return search(request, true);
+            return Routes.limited(searches, permitted -> search(permitted, true))
+                    .answer(request);
         });
-        routes.add(HandlerType.GET, "/api/state/<id>", Permission.READ_STATE, request -> state.feature(id(request)));
+        routes.add(
+                HandlerType.GET,
+                "/api/state/<id>",
+                Permission.READ_STATE,
+                Routes.limited(lookups, request -> state.feature(id(request))));
         routes.add(
                 HandlerType.DELETE,
                 "/api/state/<id>",
@@ -61,14 +73,11 @@ public final class StateApi {
 
     private Object search(Request request, boolean hasDescriptor) throws Exception {
         QueryParser parser = new QueryParser(request.parameters(), request.caller(), world);
-        return searches.call(
-                request.caller().owner(),
-                () -> state.search(
-                        parser,
-                        hasDescriptor
-                                ? new DescriptorParser(limits)
-                                        .parse(Request.text(request.http(), Request.MAX_BODY_BYTES))
-                                : null));
+        return state.search(
+                parser,
+                hasDescriptor
+                        ? new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES))
+                        : null);
     }
 
     private @Nullable Object forget(Request request) throws InterruptedException {

@@ -19,25 +19,8 @@ final class StateFeatures {
      * @param metres the distance from the origin of the query, written as the property {@code distance} if present
      */
     static ObjectNode of(StateRow entity, OptionalDouble metres) {
-        ObjectNode feature = withoutPayloads(entity, metres);
-        entity.payloads().read().ifPresent(all -> feature.withObjectProperty("properties")
-                .putArray("payloads")
-                .addAll(all.stream().map(PayloadJson::of).toList()));
-        return feature;
-    }
-
-    /** Returns the same Feature as {@link #of}, but with null for the property {@code payloads}. */
-    static ObjectNode withoutPayloads(StateRow entity, OptionalDouble metres) {
-        ObjectNode feature =
-                JsonNodeFactory.instance.objectNode().put("type", "Feature").put("id", entity.id());
-        feature.putPOJO("geometry", entity.hasPlace() ? entity.geometry() : null);
-
-        ObjectNode properties = feature.putObject("properties");
-        metres.ifPresent(distance -> properties.put("distance", Math.round(distance * 1_000) / 1_000.0));
-        properties
-                .put("lastHeard", Timestamps.format(entity.lastHeard()))
-                .put("fixTime", entity.hasFix() ? Timestamps.format(entity.fixTime()) : null)
-                .put("accuracy", entity.accuracy() > 0 ? Float.valueOf(entity.accuracy()) : null);
+        ObjectNode feature = withoutDetails(entity, metres);
+        ObjectNode properties = feature.withObjectProperty("properties");
         ArrayNode categories = properties.putArray("categories");
         PhysicalEntity physical = entity.physical();
         if (physical != null) {
@@ -49,6 +32,30 @@ final class StateFeatures {
                 .put("collection", each.collection())
                 .put("geofence", each.geofence())
                 .put("since", Timestamps.format(each.since())));
+        entity.payloads().read().ifPresent(all -> properties
+                .putArray("payloads")
+                .addAll(all.stream().map(PayloadJson::of).toList()));
+        return feature;
+    }
+
+    /**
+     * Returns the same Feature as {@link #of}, but with null for the lists that can be long: {@code categories}, {@code
+     * geofences} and {@code payloads}.
+     */
+    static ObjectNode withoutDetails(StateRow entity, OptionalDouble metres) {
+        ObjectNode feature =
+                JsonNodeFactory.instance.objectNode().put("type", "Feature").put("id", entity.id());
+        feature.putPOJO("geometry", entity.hasPlace() ? entity.geometry() : null);
+
+        ObjectNode properties = feature.putObject("properties");
+        metres.ifPresent(distance -> properties.put("distance", Math.round(distance * 1_000) / 1_000.0));
+        properties
+                .put("lastHeard", Timestamps.format(entity.lastHeard()))
+                .put("eventTime", Timestamps.format(entity.eventTime()))
+                .put("fixTime", entity.hasFix() ? Timestamps.format(entity.eventTime()) : null)
+                .put("accuracy", entity.accuracy() > 0 ? Float.valueOf(entity.accuracy()) : null)
+                .putNull("categories")
+                .putNull("geofences");
         entity.silent().forEach(properties.putArray("silent")::add);
         properties.putNull("payloads");
         return feature;

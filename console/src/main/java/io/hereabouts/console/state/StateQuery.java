@@ -1,11 +1,14 @@
 package io.hereabouts.console.state;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.hereabouts.console.http.Request;
 import io.hereabouts.console.state.Page.Cursor;
 import io.hereabouts.console.state.Page.Match;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +33,6 @@ public final class StateQuery {
      * With more candidates, it is cheaper to scan all entities in the order of their ids.
      */
     private static final int MAX_SORTED = 20_000;
-
-    /**
-     * The approximate maximum size of a page's JSON. A page that reaches this size has fewer entities than its limit.
-     */
-    private static final int MAX_PAGE_BYTES = 4 << 20;
-
-    private static final int VERTEX_BYTES = 40;
-    private static final int GEOFENCE_BYTES = 100;
 
     private final Selection selection;
     private final @Nullable Location origin;
@@ -76,7 +72,26 @@ public final class StateQuery {
      * @throws TooComplexException if the budget is exceeded before the search has made any progress
      */
     public Page run(StateTable table, WorkBudget budget) {
-        PageBuilder page = new PageBuilder();
+        return run(table, budget, match -> true);
+    }
+
+    /**
+     * Runs the query like {@link #run(StateTable, WorkBudget)}, and adds a Feature for each match to an array. The page
+     * also ends when these Features have reached {@link AnswerBudget#PAGE_BYTES}.
+     */
+    Page run(StateTable table, WorkBudget budget, ArrayNode features) {
+        AnswerBudget bytes = AnswerBudget.ofPage(Request.JSON);
+        return run(table, budget, match -> {
+            boolean fits = !bytes.isSpent();
+            if (fits) {
+                features.add(bytes.charge(match.feature()));
+            }
+            return fits;
+        });
+    }
+
+    private Page run(StateTable table, WorkBudget budget, Predicate<Match> accepts) {
+        PageBuilder page = new PageBuilder(accepts);
         try {
             if (origin == null) {
                 findById(table, budget, page);
@@ -144,20 +159,22 @@ public final class StateQuery {
     private final class PageBuilder {
 
         private final List<Match> matches = new ArrayList<>();
-        private long bytes;
+        private final Predicate<Match> accepts;
         private Cursor reached = after;
         private boolean hasMore;
 
+        PageBuilder(Predicate<Match> accepts) {
+            this.accepts = accepts;
+        }
+
         /** Adds a match, or returns false if the page is full. */
         boolean add(StateRow entity, OptionalDouble metres) {
-            if (matches.size() == limit || bytes > MAX_PAGE_BYTES) {
+            Match match = new Match(entity, metres);
+            if (matches.size() == limit || !accepts.test(match)) {
                 hasMore = true;
                 return false;
             }
-            matches.add(new Match(entity, metres));
-            bytes += entity.payloads().bytes()
-                    + (long) VERTEX_BYTES * entity.geometry().getNumPoints()
-                    + (long) GEOFENCE_BYTES * entity.geofences().size();
+            matches.add(match);
             reached = new Cursor(metres.orElse(0), entity.id());
             return true;
         }

@@ -4,6 +4,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.avro.StatePayload;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
@@ -39,7 +40,7 @@ final class StateRow {
 
     private final double lat;
     private final float accuracy;
-    private final long fixTime;
+    private final long eventTime;
     private final List<Presence> geofences;
     private final List<String> silent;
     private final Payloads payloads;
@@ -61,7 +62,7 @@ final class StateRow {
         this.lon = fix == null ? Double.NaN : fix.getLon();
         this.lat = fix == null ? Double.NaN : fix.getLat();
         this.accuracy = fix == null ? 0 : fix.getAccuracy();
-        this.fixTime = fix == null ? 0 : fix.getTime();
+        this.eventTime = fix == null ? timeOfNewestPayload(state) : fix.getTime();
         // Many entities are in the same geofences, so they share the names.
         this.geofences = List.copyOf(state.getGeofences().stream()
                 .map(each -> new Presence(
@@ -80,12 +81,22 @@ final class StateRow {
         this.lon = state.lon;
         this.lat = state.lat;
         this.accuracy = state.accuracy;
-        this.fixTime = state.fixTime;
+        this.eventTime = state.eventTime;
         this.geofences = state.geofences;
         this.silent = state.silent;
         this.payloads = state.payloads;
         this.physical = physical;
         this.serial = state.serial;
+    }
+
+    private static long timeOfNewestPayload(EntityState state) {
+        // A will is stored as a payload, but does not count as heard, and must not make a dead sensor look current.
+        return Math.min(
+                state.getLastHeard(),
+                state.getPayloads().stream()
+                        .mapToLong(StatePayload::getTime)
+                        .max()
+                        .orElse(Long.MAX_VALUE));
     }
 
     String id() {
@@ -104,8 +115,12 @@ final class StateRow {
         return accuracy;
     }
 
-    long fixTime() {
-        return fixTime;
+    /**
+     * Returns the time by which the age of the entity is measured, in epoch milliseconds: the time of its fix, or else
+     * of its newest payload, or else {@link #lastHeard}.
+     */
+    long eventTime() {
+        return eventTime;
     }
 
     List<Presence> geofences() {

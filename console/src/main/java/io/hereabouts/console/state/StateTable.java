@@ -11,21 +11,26 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The latest state of all entities in memory, indexed by id and by position. A change takes logarithmic time.
  * Thread-safe: writes are serialized by a lock, and reading the two indexes needs no lock.
  */
-public final class StateTable {
+public final class StateTable implements EntityStates {
 
     /**
      * The number of groups into which the owners of entities are hashed. Payloads are evicted from the group that uses
@@ -188,6 +193,19 @@ public final class StateTable {
         if (before != null && !Objects.equals(before.physical(), physical)) {
             replace(before, new StateRow(before, physical));
         }
+    }
+
+    @Override
+    public int size() {
+        return byId.size();
+    }
+
+    @Override
+    public Stream<Page.Match> from(String id) {
+        // The stream is built from an iterator, because the sub-map's own stream would first count all its entries.
+        Iterator<StateRow> rows = byId.tailMap(id, true).values().iterator();
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false)
+                .map(row -> new Page.Match(row, OptionalDouble.empty()));
     }
 
     /** Returns a read-only view of the rows by entity id. The view reflects later changes. */

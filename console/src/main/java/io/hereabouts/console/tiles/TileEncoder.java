@@ -9,6 +9,7 @@ import io.github.sebasbaumh.mapbox.vectortile.build.MvtLayerParams;
 import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,6 +39,10 @@ final class TileEncoder {
     static final String LABEL_LAYER = "labels";
     static final int MAX_FEATURES = 8_000;
 
+    /** The budget for a tile. An entity is left out if its estimated size does not fit into the rest. */
+    private static final int MAX_BYTES = 8 << 20;
+
+    private static final int VERTEX_BYTES = 5;
     private static final Category BUILDING = Category.of("building");
 
     // These three lengths are in pixels of a tile.
@@ -71,12 +76,14 @@ final class TileEncoder {
         clip.expandBy(MARGIN);
         List<Geometry> features = new ArrayList<>();
         List<Geometry> labels = new ArrayList<>();
+        long bytesLeft = MAX_BYTES;
         for (Candidate candidate : thinned(candidates(world, tile, clip, hidden))) {
             Geometry simple = DouglasPeuckerSimplifier.simplify(
                     tile.toPixels(candidate.entity().geometry()), TOLERANCE);
             Geometry clipped =
                     JtsAdapter.createTileGeom(simple, square, clip, simple.getFactory(), MvtLayerParams.DEFAULT, null);
-            if (clipped != null && !clipped.isEmpty()) {
+            if (clipped != null && !clipped.isEmpty() && bytes(clipped, candidate) <= bytesLeft) {
+                bytesLeft -= bytes(clipped, candidate);
                 features.add(feature(clipped, candidate));
                 if (candidate.hasLabel()) {
                     label(simple, candidate, square).ifPresent(labels::add);
@@ -87,6 +94,13 @@ final class TileEncoder {
                 new JtsMvt(new JtsLayer(LAYER, features), new JtsLayer(LABEL_LAYER, labels)),
                 MvtLayerParams.DEFAULT,
                 new UserDataKeyValueMapConverter());
+    }
+
+    private static long bytes(Geometry clipped, Candidate candidate) {
+        long texts = attributes(candidate).values().stream()
+                .mapToLong(text -> text.toString().getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+        return (long) VERTEX_BYTES * clipped.getNumPoints() + (candidate.hasLabel() ? 2 : 1) * texts;
     }
 
     private static List<Candidate> candidates(WorldIndex world, Tile tile, Envelope clip, Set<Category> hidden) {

@@ -1,5 +1,6 @@
 package io.hereabouts.console.world;
 
+import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -20,6 +21,8 @@ import org.locationtech.jts.index.strtree.STRtree;
 
 /** An in-memory snapshot of one world version, indexed by id, by position and by text. Thread-safe. */
 public final class WorldIndex {
+
+    private static final int MAX_NAME_LENGTH = 200;
 
     private final long version;
     private final Map<EntityId, PhysicalEntity> byId = new LinkedHashMap<>();
@@ -73,8 +76,14 @@ public final class WorldIndex {
         return derived(EntitySearch.class, EntitySearch::new);
     }
 
-    /** Returns the {@linkplain EntityProperties#displayName display name} of an entity, or null if it has none. */
+    /**
+     * Returns the {@linkplain EntityProperties#displayName display name} of an entity for lists and labels, shortened
+     * to 200 characters. Returns null if the entity has no name.
+     */
     public static @Nullable String name(PhysicalEntity entity) {
-        return entity.properties().displayName().orElse(null);
+        return entity.properties()
+                .displayName()
+                .map(name -> Excerpt.of(name, MAX_NAME_LENGTH))
+                .orElse(null);
     }
 }

@@ -16,11 +16,12 @@ const TONES = { __proto__: null, enter: 'good', resumed: 'good', exit: 'warn', s
 export const eventBadge = (text) => h(`span.badge.${TONES[text.split(' ')[0]] ?? 'plain'}`, text.slice(0, 24));
 
 /** Returns a clickable list row for an `Event` of the HTTP API. */
-export const eventRow = ({ event, entity, geofence, geofenceName, time }, onclick) =>
+export const eventRow = ({ event, entity, geofence, geofenceName, time, replayed }, onclick) =>
     h(
         'button.item.event',
         { onclick, title: [entity, event, geofence, clock(time)].filter(Boolean).join(' · ') },
         eventBadge(event),
         h('span', h('b', entity), geofence && ` · ${geofenceName ?? geofence}`),
+        replayed && h('span.badge.plain', 'replayed'),
         h('time.hint', age(time)),
     );

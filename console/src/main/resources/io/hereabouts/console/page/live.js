@@ -115,14 +115,13 @@ function renderFigures({ received, omitted }) {
 function move({ id, position, fixTime, payloads }) {
     record(id, payloads);
     const before = things.live.get(id);
-    const time = Math.max(
-        before?.time ?? 0,
-        ...[fixTime, ...payloads.map((each) => each.time)].filter(Boolean).map(Date.parse),
-    );
-    // After a message without a location, a vehicle stays at its last fix instead of moving to its geometry in the
-    // world model.
-    if (before?.isVehicle && !fixTime) before.time = time;
-    else if (position) place(things.live, { id, position, time, isVehicle: fixTime != null });
+    // After a message without a location, a vehicle keeps its last fix and the age of that fix, instead of moving to
+    // its geometry in the world model.
+    if (!position || (before?.isVehicle && !fixTime)) return;
+    const time = fixTime
+        ? Date.parse(fixTime)
+        : Math.max(before?.time ?? 0, ...payloads.map((each) => Date.parse(each.time)));
+    place(things.live, { id, position, time, isVehicle: fixTime != null });
 }
 
 function take(batch) {

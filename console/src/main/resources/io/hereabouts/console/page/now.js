@@ -37,13 +37,10 @@ let mayFit = !state.map && !state.entity;
 let fitted = 0;
 
 /**
- * Returns the time to display for an entity: the event time of its newest fix or payload, or else `lastHeard`. After a
- * replay, the event time can be years in the past.
+ * Returns the time to display for an entity: that of its fix, or else of its newest payload. After a replay, it can be
+ * years in the past.
  */
-function timeOf({ fixTime, payloads, lastHeard }) {
-    const times = [fixTime, ...(payloads ?? []).map(({ time }) => time)].filter(Boolean);
-    return Math.max(...(times.length ? times : [lastHeard]).map(Date.parse));
-}
+const timeOf = ({ eventTime }) => Date.parse(eventTime);
 
 /**
  * Returns the visible part of the map as the parameter `bbox`. It includes a margin, so that vehicles move smoothly

@@ -78,10 +78,10 @@ export function record(id, payloads, lastHeard) {
 /** Returns the readings `{time, fields, numbers, samples}` of an entity, as a Map by topic name. */
 export const readingsOf = (id) => entities.get(id) ?? new Map();
 
-/** Returns the newest numeric value that an entity has published in a field, on any topic name, or undefined. */
+/** Returns the newest value that an entity has published in a field, on any topic name, if it is a number. */
 export function numberOf(id, field) {
     let newest;
     for (const reading of readingsOf(id).values())
-        if (reading.numbers.has(field) && !(newest?.time > reading.time)) newest = reading;
+        if (!(newest?.time > reading.time) && reading.fields.some(([name]) => name === field)) newest = reading;
     return newest?.numbers.get(field);
 }

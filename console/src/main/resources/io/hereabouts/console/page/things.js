@@ -15,7 +15,9 @@ const RAMP = ['#5b3fc4', '#4560d2', '#2a82d0', '#14a0bc', '#1fb799', '#62c765', 
 export const MOVE_MILLIS = 1000;
 
 const MAX_THINGS = 20_000;
-const MAX_FIELDS = 100;
+/** The maximum number of fields to offer for coloring. One entity can fill only a part of that list. */
+const MAX_FIELDS = 500;
+const MAX_FIELDS_PER_ENTITY = 100;
 const TRAIL = 8;
 const FONT = '600 11px Inter, system-ui, sans-serif';
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
@@ -42,6 +44,8 @@ const canvas = h('canvas.things');
 const context = canvas.getContext('2d');
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const fields = new Set();
+/** The number of names that each entity has added to `fields`. */
+const fieldsAdded = new Map();
 let frame;
 let scheduled;
 let range = null;
@@ -104,8 +108,14 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
     all.delete(id);
     all.set(id, thing);
     if (all.size > MAX_THINGS) all.delete(all.keys().next().value);
-    for (const { numbers } of readingsOf(id).values())
-        for (const field of numbers.keys()) if (fields.size < MAX_FIELDS) fields.add(field);
+    for (const { numbers } of readingsOf(id).values()) {
+        for (const field of numbers.keys()) {
+            const added = fieldsAdded.get(id) ?? 0;
+            if (fields.has(field) || fields.size >= MAX_FIELDS || added >= MAX_FIELDS_PER_ENTITY) continue;
+            fields.add(field);
+            fieldsAdded.set(id, added + 1);
+        }
+    }
 }
 
 /** Updates the legend and the list of fields for coloring, and schedules a repaint of the markers. */

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.console.http.Request;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,20 @@ class LiveBufferTest {
                 .flatExtracting(LiveMessage::events)
                 .containsExactly("enter depot");
         assertThat(batch.omitted()).isEqualTo(12_001 - LiveBuffer.MAX_MESSAGES);
+    }
+
+    @Test
+    void shouldBoundABatchOfLongNamesAndProperties() throws Exception {
+        String[] properties = new String[400];
+        Arrays.setAll(properties, i -> i % 2 == 0 ? "detect" : "x".repeat(5_000));
+        for (int i = 0; i < LiveBuffer.MAX_MESSAGES; i++) {
+            add("t", "", properties);
+        }
+        for (int i = 0; i < LiveBuffer.MAX_CHANGES; i++) {
+            add(i + "t".repeat(250), "", "entity", i + "e".repeat(250));
+        }
+
+        assertThat(Request.JSON.writeValueAsBytes(drain()).length).isLessThan(4 << 20);
     }
 
     @Test

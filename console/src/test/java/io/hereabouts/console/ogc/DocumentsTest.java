@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -160,6 +161,24 @@ class DocumentsTest {
         assertThat(documents.item(sites, "b").content().path("properties"))
                 .hasToString("{\"categories\":[\"site\"],\"properties.id\":\"7\",\"name\":\"Late\"}");
         assertThatThrownBy(() -> documents.item(sites, "aa")).hasMessage("collection 'site' has no feature 'aa'");
+    }
+
+    @Test
+    void shouldEndAPageAndTheListOfCollectionsByTheSizeOfTheirJson() throws Exception {
+        String[] categories = IntStream.range(0, 5_000)
+                .mapToObj(i -> i == 0 ? "site" : i + "x".repeat(250))
+                .toArray(String[]::new);
+        List<PhysicalEntity> entities = IntStream.range(0, 10)
+                .mapToObj(i -> entity("e/" + i, "POINT (1 1)", categories))
+                .toList();
+        var collections = CategoryCollection.allOf(entities);
+
+        JsonNode page = items(Objects.requireNonNull(collections.get("site")), "");
+        JsonNode list = documents.collections(List.copyOf(collections.values())).content();
+
+        assertThat(ids(page)).containsExactly("e/0", "e/1", "e/2", "e/3");
+        assertThat(link(page, "next")).endsWith("after=e%2F3");
+        assertThat(list.toString().length()).isBetween(4 << 20, 5 << 20);
     }
 
     private JsonNode items(FeatureCollection collection, String query) throws Exception {

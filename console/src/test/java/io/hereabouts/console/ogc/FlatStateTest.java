@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
@@ -12,6 +13,8 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +80,45 @@ class FlatStateTest {
                                 "a", PhysicalEntity.NO_GEOMETRY, OptionalLong.empty(), () -> row)));
 
         assertThat(fields.write(number, false).path("speed").textValue()).isEqualTo("57.0");
+    }
+
+    @Test
+    void shouldNotShowAValueThatANewerPayloadHasSetToNull() {
+        add("route/2", 2, "{'stop':null}");
+        add("depot", 1, "{'stop':'Zoo'}");
+
+        assertThat(row()).startsWith("{depot.stop='Zoo', topics=").doesNotContain(" stop=");
+    }
+
+    @Test
+    void shouldNotRepeatALongTopicNameInEachColumn() {
+        String fields =
+                IntStream.range(0, 580).mapToObj(i -> "'" + i + "':1").collect(Collectors.joining(",", "{", "}"));
+        add("a".repeat(65_000), 0, fields);
+        add("b".repeat(65_000), 1, fields);
+
+        assertThat(row().length()).isLessThan(300_000);
+    }
+
+    @Test
+    void shouldKeepTheFieldsOfOthersInTheSchemaHoweverManyOneDeviceHas() {
+        // The flood comes both before and after the van, and is larger than the number of names that are counted.
+        Stream<Map<String, JsonNode>> rows = IntStream.range(0, 21)
+                .mapToObj(device -> device == 10
+                        ? Map.<String, JsonNode>of("speed", DoubleNode.valueOf(57))
+                        : IntStream.range(0, 2_000)
+                                .boxed()
+                                .collect(Collectors.toMap(i -> "a" + device + "." + i, i -> DoubleNode.valueOf(i))));
+
+        JsonNode columns = new Fields(
+                        Map.of(),
+                        rows.map(row -> new FeatureCollection.Item(
+                                "a", PhysicalEntity.NO_GEOMETRY, OptionalLong.empty(), () -> row)))
+                .schema()
+                .at("/properties/properties/properties");
+
+        assertThat(columns.at("/speed/type").asText()).isEqualTo("number");
+        assertThat(columns.size()).isEqualTo(1_900);
     }
 
     private void add(String topic, int second, String json) {

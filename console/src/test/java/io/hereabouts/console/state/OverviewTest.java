@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.console.http.Request;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Category;
@@ -12,11 +13,13 @@ import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -98,6 +101,27 @@ class OverviewTest {
         assertThat(ids(overview("801", false, EARTH, 9, true).path("list"))).containsExactly("bus/801");
         assertThat(ids(overview("line 801", false, EARTH, 9, true).path("list")))
                 .containsExactly("bus/1", "bus/801");
+    }
+
+    @Test
+    void shouldLeaveOutTheDetailsOfTheLargestEntitiesFirst() throws Exception {
+        StateTable large = new StateTable(Long.MAX_VALUE);
+        var payloads = List.of(new StatePayload("t".repeat(65_000), 1L, StandardCharsets.UTF_8.encode("1")));
+        var geofences = Collections.nCopies(2_000, new StateGeofence("sites", "site/1", 1L));
+        for (int i = 0; i < 100; i++) {
+            large.apply(
+                    EntityId.of("a/" + i),
+                    Framing.encode(new EntityState(1L, fix(1, 2), payloads, geofences, List.of())));
+        }
+        var speed = List.of(new StatePayload("t", 1L, StandardCharsets.UTF_8.encode("57")));
+        large.apply(EntityId.of("van"), Framing.encode(new EntityState(1L, fix(1, 2), speed, List.of(), List.of())));
+
+        JsonNode overview = new Overview(null, false, EARTH, 200, true).answer(large, WorkBudget.UNLIMITED);
+
+        assertThat(Request.JSON.writeValueAsBytes(overview).length).isLessThan(5 << 20);
+        assertThat(overview.path("markers").size()).isEqualTo(101);
+        assertThat(overview.at("/markers/100/properties/payloads/0/topic").asText())
+                .isEqualTo("t");
     }
 
     @Test

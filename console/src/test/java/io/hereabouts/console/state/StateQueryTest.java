@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
 import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.console.http.Request;
 import io.hereabouts.console.state.Page.Match;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
@@ -177,7 +180,7 @@ class StateQueryTest {
     }
 
     @Test
-    void shouldSelectByCategoryAgeAndFilter() throws Exception {
+    void shouldSelectByCategoryAndFilter() throws Exception {
         world.apply(ChangeSet.upsert(List.of(entity("van/1", "vehicle/van", "GEOMETRYCOLLECTION EMPTY")
                 .with(new EntityProperties(Map.of("tier", "gold"))))));
         publish("van/1", "{\"speed\": 70}", "text");
@@ -185,12 +188,71 @@ class StateQueryTest {
         write("van/3", new EntityState(NOW.toEpochMilli() - 60_000, null, List.of(), List.of(), List.of()));
 
         assertThat(ids("category=vehicle")).containsExactly("van/1");
-        assertThat(ids("max-age=59")).containsExactly("van/1", "van/2");
-        assertThat(ids("max-age=60")).hasSize(3);
+
         assertThat(ids("filter=payload.speed > 50")).containsExactly("van/1", "van/2");
         assertThat(ids("filter=payload.speed > 50 ? topic == 't/0' : false")).containsExactly("van/1");
         assertThat(ids("filter=properties.tier == 'gold'")).containsExactly("van/1");
         assertThat(ids("filter=entity.endsWith('3')")).containsExactly("van/3");
+    }
+
+    @Test
+    void shouldMeasureTheAgeOfTheFixOrElseOfTheNewestPayload() throws Exception {
+        long now = NOW.toEpochMilli();
+        write("bus/live", state(now, now - 300_000));
+        write("bus/repeating", state(now, now - 300_001, payload("gps", now, "1")));
+        write("sensor/live", state(now, null, payload("a", now - 300_000, "1"), payload("b", 0, "1")));
+        write("sensor/replayed", state(now, null, payload("a", now - 300_001, "1")));
+        write("sensor/dead", state(now - 300_001, null, payload("will", now, "offline")));
+        write("sensor/quiet", state(now, null));
+
+        assertThat(ids("max-age=300")).containsExactly("bus/live", "sensor/live", "sensor/quiet");
+    }
+
+    @Test
+    void shouldFilterByTheNewestValueOfEachField() throws Exception {
+        // Version 2.0.0 stored a late payload at the end.
+        write(
+                "bus",
+                state(
+                        3,
+                        null,
+                        payload("route/2", 3, "{'speed':40,'engine':{'rpm':900},'stop':null}"),
+                        payload("route/1", 1, "{'speed':0,'engine':{'rpm':0,'fuel':7},'stop':'Zoo'}")));
+        write("meter", state(3, null, payload("a", 1, "0"), payload("b", 2, "40"), payload("c", 3, "'on'")));
+
+        for (String outdated : List.of(
+                "payload.speed == 0",
+                "payload.engine.rpm == 0",
+                "payload.stop == 'Zoo'",
+                "topic.startsWith('route/') ? payload.speed == 0 : false",
+                "payload == 0")) {
+            assertThat(ids("filter=" + outdated)).as(outdated).isEmpty();
+        }
+        assertThat(ids("filter=payload.speed + payload.engine.fuel == 47.0")).containsExactly("bus");
+        assertThat(ids("filter=topic == 'route/1' ? payload.speed == 0 : false"))
+                .containsExactly("bus");
+        assertThat(ids("filter=topic == 'route/1'")).containsExactly("bus");
+        assertThat(ids("filter=payload == 40")).containsExactly("meter");
+        assertThat(matches("prefix=bus", null).get(0).feature().findValuesAsText("topic"))
+                .containsExactly("route/1", "route/2");
+    }
+
+    @Test
+    void shouldEndAPageByTheSizeOfItsJson() throws Exception {
+        StateTable large = new StateTable(Long.MAX_VALUE);
+        // JSON needs six bytes for this character.
+        byte[] escaped = Framing.encode(state(1, null, payload("t", 1, "\u001c".repeat(4_096))));
+        for (int i = 0; i < 400; i++) {
+            large.apply(EntityId.of("van/" + i), escaped);
+        }
+        ArrayNode features = JsonNodeFactory.instance.arrayNode();
+
+        Page page = parse("limit=400", null).run(large, WorkBudget.UNLIMITED, features);
+
+        assertThat(Request.JSON.writeValueAsBytes(features).length).isBetween(4 << 20, 5 << 20);
+        assertThat(page.next())
+                .extracting(Page.Cursor::id)
+                .isEqualTo(features.get(features.size() - 1).path("id").asText());
     }
 
     @Test
@@ -337,6 +399,15 @@ class StateQueryTest {
                 .mapToObj(i -> new StatePayload("t/" + i, 0L, StandardCharsets.UTF_8.encode(payloads[i])))
                 .toList();
         write(id, new EntityState(NOW.toEpochMilli(), null, last, List.of(), List.of()));
+    }
+
+    private static EntityState state(long lastHeard, @Nullable Long fixTime, StatePayload... payloads) {
+        StateFix fix = fixTime == null ? null : new StateFix(1.0, 2.0, 0f, fixTime);
+        return new EntityState(lastHeard, fix, List.of(payloads), List.of(), List.of());
+    }
+
+    private static StatePayload payload(String topic, long time, String json) {
+        return new StatePayload(topic, time, StandardCharsets.UTF_8.encode(json.replace('\'', '"')));
     }
 
     private void write(String id, EntityState state) throws UndecodableException {

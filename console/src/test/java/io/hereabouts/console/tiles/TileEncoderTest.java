@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.GeometryFactory;
@@ -39,6 +40,20 @@ class TileEncoderTest {
     @Test
     void shouldDrawABuildingAsABuildingWhateverItsUse() throws IOException {
         assertThat(inAllTiles(TileEncoder.LAYER, "category")).containsOnly("building/yes");
+    }
+
+    @Test
+    void shouldNotGrowWithTheLengthOfNames() {
+        List<PhysicalEntity> points = IntStream.range(0, 500)
+                .mapToObj(i -> new PhysicalEntity(
+                        EntityId.of("point/" + i),
+                        school.geometry().getCentroid(),
+                        school.categories(),
+                        new EntityProperties(Map.of("name", i + "x".repeat(16_000)))))
+                .toList();
+
+        assertThat(TileEncoder.encode(new WorldIndex(1, points), new Tile(0, 0, 0), Set.of()).length)
+                .isLessThan(200_000);
     }
 
     private List<String> inAllTiles(String layerName, String attribute) throws IOException {

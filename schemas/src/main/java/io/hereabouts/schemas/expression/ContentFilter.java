@@ -88,6 +88,11 @@ public final class ContentFilter {
         return compiled.identifiers().contains("properties");
     }
 
+    /** Returns whether the expression uses the variable {@code topic}. A field of that name does not count. */
+    public boolean readsTopic() {
+        return compiled.identifiers().contains("topic");
+    }
+
     Verdict evaluate(CelVariableResolver message) {
         try {
             return compiled.program().eval(message) instanceof Boolean holds

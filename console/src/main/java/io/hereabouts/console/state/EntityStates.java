@@ -1,0 +1,17 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.resolver.world.WorldUnavailableException;
+import java.util.stream.Stream;
+
+/** The latest state of all entities, in the order of their ids. Implementations are thread-safe. */
+public interface EntityStates {
+
+    /** Returns the number of entities that have a latest state. */
+    int size();
+
+    /**
+     * Returns the entities whose id is greater than or equal to {@code id}, sorted by id. The stream is not a snapshot:
+     * it reads each entity's current state when it reaches that entity.
+     */
+    Stream<Page.Match> from(String id) throws WorldUnavailableException, InterruptedException;
+}
