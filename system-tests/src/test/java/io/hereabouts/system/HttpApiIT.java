@@ -143,10 +143,11 @@ class HttpApiIT {
     @Test
     void shouldWriteAnEntityOnlyIfThePreconditionHolds() throws Exception {
         String path = "entities/gate%2F2";
-        ApiClient creator = writer.with("If-None-Match", "*");
+        ApiClient root = as("root");
+        ApiClient creator = root.with("If-None-Match", "*");
         JsonNode created = creator.expect(200, "PUT", path, POINT);
         creator.expect(412, "PUT", path, POINT);
-        ApiClient editor = writer.with(
+        ApiClient editor = root.with(
                 "If-Match",
                 reader.send("GET", path, "").headers().firstValue("ETag").orElseThrow());
 
@@ -164,28 +165,56 @@ class HttpApiIT {
     }
 
     @Test
+    void shouldRevealNothingOfTheWorldToAWriterWhoMayNotReadIt() throws Exception {
+        writer.expect(200, "PUT", "entities/gate%2F3", POINT);
+        String csv = "id,lon,lat\ngate/3,1,2\ngate/unknown,1,2\n";
+        String upload = upload("gates.csv", csv.getBytes(UTF_8));
+
+        JsonNode outcome = writer.expect(200, "POST", upload + "/preview", "{}").path("outcome");
+
+        assertThat(outcome.toString()).startsWith("{\"entities\":2,\"added\":null,\"replaced\":null,");
+        writer.expect(204, "DELETE", upload, "");
+        for (String path : List.of("entities/gate%2F3", "entities/gate%2Funknown")) {
+            var patched = writer.send("PATCH", path, "{'categories':['door']}");
+            assertThat(patched.statusCode()).isEqualTo(204);
+            assertThat(patched.headers().firstValue("ETag")).isEmpty();
+            writer.expect(400, "PATCH", path, "{'categories':[]}");
+            writer.with("If-None-Match", "*").expect(403, "PUT", path, POINT);
+            writer.with("If-Match", "*").expect(403, "PATCH", path, "{}");
+            writer.with("If-Match", "*").expect(403, "DELETE", path, "");
+        }
+        assertThat(reader.expect(200, "GET", "entities/gate%2F3", "").path("categories"))
+                .hasToString("[\"door\"]");
+        reader.expect(404, "GET", "entities/gate%2Funknown", "");
+        writer.expect(204, "DELETE", "entities/gate%2F3", "");
+        writer.expect(204, "DELETE", "entities/gate%2F3", "");
+        as("root").expect(404, "DELETE", "entities/gate%2F3", "");
+    }
+
+    @Test
     void shouldChangeTheWorldOnlyWhenAnUploadIsImported() throws Exception {
         writer.expect(200, "PUT", "entities/stop%2F1", POINT);
         JsonNode before = reader.expect(200, "GET", "world", "");
         String stops = "stop_id;stop_name;stop_lat;stop_lon\n1;Süd;30,2;-97,7\n2;Ost;30,3;-97,6\n3;West;north;-97,5\n";
-        String upload = upload("stops.csv.gz", gzip(stops.getBytes(ISO_8859_1), 1));
+        ApiClient root = as("root");
+        String upload = upload(root, "stops.csv.gz", gzip(stops.getBytes(ISO_8859_1), 1));
 
-        JsonNode preview = writer.expect(200, "POST", upload + "/preview", "{}");
+        JsonNode preview = root.expect(200, "POST", upload + "/preview", "{}");
         String swapped = "{'lon':'stop_lat','lat':'stop_lon'}";
-        assertThat(writer.expect(200, "POST", upload + "/preview", swapped)
+        assertThat(root.expect(200, "POST", upload + "/preview", swapped)
                         .path("problem")
                         .asText())
                 .contains("swapped");
-        writer.expect(422, "POST", upload + "/import", swapped);
+        root.expect(422, "POST", upload + "/import", swapped);
 
         assertThat(preview.at("/outcome/added").asInt()).isOne();
         assertThat(preview.at("/outcome/replaced").asInt()).isOne();
         assertThat(preview.at("/outcome/rejections").toString()).contains("line 4", "is not a number: 'north'");
         assertThat(preview.path("features")).hasSize(2);
-        assertThat(writer.expect(200, "GET", upload, "").path("step").asText()).isEqualTo("reading");
+        assertThat(root.expect(200, "GET", upload, "").path("step").asText()).isEqualTo("reading");
         assertThat(reader.expect(200, "GET", "world", "")).isEqualTo(before);
 
-        assertThat(writer.expect(
+        assertThat(root.expect(
                         200, "POST", upload + "/import", preview.path("options").toString()))
                 .isEqualTo(preview.path("outcome"));
 
@@ -195,7 +224,7 @@ class HttpApiIT {
                         .path("name")
                         .asText())
                 .isEqualTo("Süd");
-        writer.expect(404, "GET", upload, "");
+        root.expect(404, "GET", upload, "");
         writer.expect(204, "DELETE", "entities/stop%2F1", "");
         writer.expect(204, "DELETE", "entities/stop%2F2", "");
     }
@@ -549,6 +578,10 @@ class HttpApiIT {
 
     /** Uploads a file in two parts, and returns the path of the upload. */
     private static String upload(String name, byte[] content) throws Exception {
+        return upload(writer, name, content);
+    }
+
+    private static String upload(ApiClient writer, String name, byte[] content) throws Exception {
         String announcement = "{'name':'%s','size':%d}".formatted(name, content.length);
         String path = "uploads/"
                 + writer.expect(200, "POST", "uploads", announcement).path("id").asText();

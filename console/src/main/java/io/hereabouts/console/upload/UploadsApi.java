@@ -45,10 +45,16 @@ public final class UploadsApi implements AutoCloseable {
 
     private record Count(String name, long count) {}
 
-    /** The counts of an import, or of the import that a preview simulates. */
+    /**
+     * The counts of an import, or of the import that a preview simulates.
+     *
+     * @param added null, like {@code replaced}, without the permission {@code read-world}, because it reveals which ids
+     *     exist
+     */
     record Outcome(
-            long added,
-            long replaced,
+            int entities,
+            @Nullable Integer added,
+            @Nullable Integer replaced,
             long duplicates,
             long repaired,
             long skipped,
@@ -128,7 +134,7 @@ public final class UploadsApi implements AutoCloseable {
      * guessed.
      */
     private interface Use<T> {
-        T of(ImportGuess guess, Upload upload, Upload.Reading reading) throws Exception;
+        T of(ImportGuess guess, Upload upload, Upload.Reading reading, Caller caller) throws Exception;
     }
 
     private <T> T read(Request request, Use<T> use) throws Exception {
@@ -160,7 +166,7 @@ public final class UploadsApi implements AutoCloseable {
             if (Set.of(Format.OSM_PBF, Format.OSM_XML, Format.GTFS).contains(guess.format())) {
                 reading.disableFeatureSizeLimit();
             }
-            return use.of(guess, upload, reading);
+            return use.of(guess, upload, reading, caller);
         } catch (IOException e) {
             throw new HttpStatusException(422, upload.explain(e));
         } catch (IllegalArgumentException e) {
@@ -190,7 +196,7 @@ public final class UploadsApi implements AutoCloseable {
      * Reads the file without importing it. A read error of a CSV file is reported inside the preview instead of as an
      * HTTP error, because the user needs the preview's columns to choose other options.
      */
-    private Preview preview(ImportGuess guess, Upload upload, Upload.Reading reading)
+    private Preview preview(ImportGuess guess, Upload upload, Upload.Reading reading, Caller caller)
             throws WorldUnavailableException, IOException {
         String problem = guess.problem().map(Upload::shorten).orElse(null);
         UploadedEntities read = UploadedEntities.NONE;
@@ -211,12 +217,12 @@ public final class UploadsApi implements AutoCloseable {
                 options,
                 guess.nameColumn().orElse(null),
                 problem,
-                outcome(read),
+                outcome(read, caller),
                 read.bbox(),
                 read.sample());
     }
 
-    private Outcome write(ImportGuess guess, Upload upload, Upload.Reading reading) throws Exception {
+    private Outcome write(ImportGuess guess, Upload upload, Upload.Reading reading, Caller caller) throws Exception {
         if (guess.problem().isPresent()) {
             throw new HttpStatusException(422, Upload.shorten(guess.problem().get()));
         }
@@ -224,7 +230,7 @@ public final class UploadsApi implements AutoCloseable {
         if (read.byId().isEmpty()) {
             throw new HttpStatusException(422, upload.name() + " has no valid entity. The preview shows the reasons.");
         }
-        Outcome outcome = outcome(read);
+        Outcome outcome = outcome(read, caller);
         reading.beginWriting();
         changes.apply(new ChangeSet(read.byId(), Set.of()));
         return outcome;
@@ -235,12 +241,16 @@ public final class UploadsApi implements AutoCloseable {
                 guess.reader(guess.choices().rules().withLimitedComplexity()), reading, maxEntityBytes);
     }
 
-    private Outcome outcome(UploadedEntities read) throws WorldUnavailableException {
+    private Outcome outcome(UploadedEntities read, Caller caller) throws WorldUnavailableException {
         ImportSummary summary = read.summary();
-        int added = world.missing(read.byId().keySet()).ids().size();
+        int entities = read.byId().size();
+        Integer added = caller.may(Permission.READ_WORLD)
+                ? world.missing(read.byId().keySet()).ids().size()
+                : null;
         return new Outcome(
+                entities,
                 added,
-                read.byId().size() - added,
+                added == null ? null : entities - added,
                 summary.duplicates(),
                 summary.repaired(),
                 summary.skipped(),

@@ -12,20 +12,25 @@ import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.resolver.world.WorldModel;
 import io.hereabouts.resolver.world.WorldStatistics;
 import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;
 import io.javalin.http.HandlerType;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
 
 /**
  * The endpoints under {@code /api/world} and {@code /api/entities}, which summarize, search and edit the world model.
- * Thread-safe.
+ *
+ * <p>The answer to a write tells a caller without {@code read-world} nothing about the stored entity, not even whether
+ * it exists. Thread-safe.
  */
 public final class EntitiesApi {
 
@@ -63,6 +68,9 @@ public final class EntitiesApi {
      */
     private final Shares scans = new Shares("searches of the world model", 4, Duration.ofSeconds(30));
 
+    /** Limits concurrent requests for one entity, whose geometry can have many megabytes. */
+    private final Shares lookups = new Shares("requests for one entity", 8, Duration.ofSeconds(30));
+
     public EntitiesApi(WorldModel world, IndexedWorld indexed, WorldChanges changes) {
         this.world = world;
         this.indexed = indexed;
@@ -70,35 +78,36 @@ public final class EntitiesApi {
     }
 
     public void addTo(Routes routes) {
-        routes.add(HandlerType.GET, "/api/world", Permission.READ_WORLD, request -> summary());
+        routes.add(HandlerType.GET, "/api/world", Permission.READ_WORLD, scanning(request -> summary()));
         routes.add(HandlerType.GET, "/api/entities", Permission.READ_WORLD, scanning(this::search));
         routes.add(HandlerType.GET, "/api/world/at", Permission.READ_WORLD, scanning(this::at));
         routes.add(HandlerType.GET, "/api/world/clusters", Permission.READ_WORLD, scanning(this::clusters));
-        routes.add(HandlerType.GET, ENTITY, Permission.READ_WORLD, request -> tagged(request, existing(request)));
+        routes.add(
+                HandlerType.GET,
+                ENTITY,
+                Permission.READ_WORLD,
+                Routes.limited(lookups, request -> tagged(request, existing(request))));
         routes.add(HandlerType.PUT, ENTITY, Permission.WRITE_WORLD, this::put);
-        routes.add(HandlerType.PATCH, ENTITY, Permission.WRITE_WORLD, this::patch);
+        routes.add(HandlerType.PATCH, ENTITY, Permission.WRITE_WORLD, Routes.limited(lookups, this::patch));
         routes.add(HandlerType.DELETE, ENTITY, Permission.WRITE_WORLD, this::delete);
     }
 
     private Routes.Endpoint scanning(Routes.Endpoint endpoint) {
-        return request -> {
-            Shares.Permit permit = scans.acquire(request.caller().owner());
-            try (permit) {
-                return endpoint.answer(request);
-            }
-        };
+        return Routes.limited(scans, endpoint);
     }
 
     private Summary summary() throws WorldUnavailableException {
         WorldIndex index = indexed.recent();
         WorldStatistics all = index.statistics();
+        List<Count> largest = AnswerBudget.ofPage(Request.JSON)
+                .take(all.byCategory().entrySet().stream()
+                        .map(each -> new Count(each.getKey(), each.getValue()))
+                        .sorted(Comparator.comparingLong(Count::count).reversed()));
         return new Summary(
                 index.version(),
                 all.entities(),
                 all.boundingBox().isEmpty() ? null : all.boundingBox(),
-                all.byCategory().entrySet().stream()
-                        .map(each -> new Count(each.getKey(), each.getValue()))
-                        .toList());
+                largest.stream().sorted(Comparator.comparing(Count::name)).toList());
     }
 
     private Matches search(Request request) throws WorldUnavailableException {
@@ -110,15 +119,18 @@ public final class EntitiesApi {
                 text.isBlank() ? index.entities() : index.search().find(text);
         return new Matches(
                 found.size(),
-                found.stream()
-                        .skip(offset)
-                        .limit(limit)
-                        .map(each -> new Match(
-                                each.id().value(),
-                                each.categories().stream().map(Category::path).toList(),
-                                WorldIndex.name(each),
-                                EntitySearch.matchingProperty(each, text).orElse(null)))
-                        .toList());
+                AnswerBudget.ofPage(Request.JSON)
+                        .take(found.stream()
+                                .skip(offset)
+                                .limit(limit)
+                                .map(each -> new Match(
+                                        each.id().value(),
+                                        each.categories().stream()
+                                                .map(Category::path)
+                                                .toList(),
+                                        WorldIndex.name(each),
+                                        EntitySearch.matchingProperty(each, text)
+                                                .orElse(null)))));
     }
 
     /**
@@ -164,20 +176,29 @@ public final class EntitiesApi {
     private Feature put(Request request) throws WorldUnavailableException, InterruptedException {
         PhysicalEntity entity = Feature.read(id(request), request.body(JsonNode.class));
         synchronized (this) {
-            EntityTag.checkPreconditions(request.http(), entity.id(), world.entity(entity.id()));
+            EntityTag.checkPreconditions(request, entity.id(), world.entity(entity.id()));
             apply(ChangeSet.upsert(List.of(entity)));
         }
         return tagged(request, entity);
     }
 
-    private synchronized Feature patch(Request request) throws WorldUnavailableException, InterruptedException {
-        PhysicalEntity entity = Feature.patch(existingIfPreconditionsHold(request), request.body(JsonNode.class));
+    private synchronized @Nullable Feature patch(Request request)
+            throws WorldUnavailableException, InterruptedException {
+        Optional<PhysicalEntity> stored = toChange(request);
+        UnaryOperator<PhysicalEntity> patch = Feature.patch(request.body(JsonNode.class));
+        if (stored.isEmpty()) {
+            return null;
+        }
+        PhysicalEntity entity = patch.apply(stored.get());
         apply(ChangeSet.upsert(List.of(entity)));
-        return tagged(request, entity);
+        return request.caller().may(Permission.READ_WORLD) ? tagged(request, entity) : null;
     }
 
     private synchronized @Nullable Void delete(Request request) throws WorldUnavailableException, InterruptedException {
-        apply(ChangeSet.delete(List.of(existingIfPreconditionsHold(request).id())));
+        Optional<PhysicalEntity> stored = toChange(request);
+        if (stored.isPresent()) {
+            apply(ChangeSet.delete(List.of(stored.get().id())));
+        }
         return null;
     }
 
@@ -187,13 +208,16 @@ public final class EntitiesApi {
     }
 
     /**
-     * Returns the entity that the request's path names. Rejects the request with status 404 if the entity does not
-     * exist, and with 412 if {@code If-Match} or {@code If-None-Match} fails.
+     * Returns the entity that the request's path names. If the entity does not exist, rejects the request with status
+     * 404, or returns empty if the caller may not read the world model. Rejects the request with 412 if {@code
+     * If-Match} or {@code If-None-Match} fails.
      */
-    private PhysicalEntity existingIfPreconditionsHold(Request request) throws WorldUnavailableException {
-        PhysicalEntity entity = existing(request);
-        EntityTag.checkPreconditions(request.http(), entity.id(), Optional.of(entity));
-        return entity;
+    private Optional<PhysicalEntity> toChange(Request request) throws WorldUnavailableException {
+        Optional<PhysicalEntity> stored = request.caller().may(Permission.READ_WORLD)
+                ? Optional.of(existing(request))
+                : world.entity(id(request));
+        EntityTag.checkPreconditions(request, id(request), stored);
+        return stored;
     }
 
     private PhysicalEntity existing(Request request) throws WorldUnavailableException {

@@ -1,11 +1,11 @@
 package io.hereabouts.console.world;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.runtime.ops.HttpStatusException;
-import io.javalin.http.Context;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -23,25 +23,25 @@ final class EntityTag {
      * entity.
      */
     static String of(PhysicalEntity entity) {
-        try {
-            return "\"" + UUID.nameUUIDFromBytes(Request.JSON.writeValueAsBytes(Feature.of(entity))) + "\"";
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("every entity can be written as JSON", e);
-        }
+        return "\"" + UUID.nameUUIDFromBytes(AnswerBudget.write(Request.JSON, Feature.of(entity))) + "\"";
     }
 
     /**
      * Checks the headers {@code If-Match} and {@code If-None-Match} of a write.
      *
      * @param current the stored entity with this id, or empty if there is none
-     * @throws HttpStatusException 412 if a precondition fails
+     * @throws HttpStatusException 412 if a precondition fails; 403 if the caller lacks {@code read-world}, because the
+     *     outcome reveals something about the stored entity
      */
-    static void checkPreconditions(Context http, EntityId id, Optional<PhysicalEntity> current) {
-        String expected = http.header("If-Match");
+    static void checkPreconditions(Request request, EntityId id, Optional<PhysicalEntity> current) {
+        String expected = request.http().header("If-Match");
+        String unexpected = request.http().header("If-None-Match");
+        if (expected != null || unexpected != null) {
+            request.caller().require(Permission.READ_WORLD);
+        }
         if (expected != null && !matches(expected, current)) {
             throw new HttpStatusException(412, "If-Match: entity '" + id + "' has been changed or deleted meanwhile");
         }
-        String unexpected = http.header("If-None-Match");
         if (unexpected != null && matches(unexpected, current)) {
             throw new HttpStatusException(412, "If-None-Match: entity '" + id + "' already exists");
         }

@@ -14,8 +14,10 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.JsonProperties;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
@@ -44,7 +46,7 @@ public record Feature(
         return new Feature(
                 "Feature",
                 entity.id().value(),
-                WorldIndex.name(entity),
+                entity.properties().displayName().orElse(null),
                 entity.hasGeometry() ? entity.geometry() : null,
                 entity.categories().stream().map(Category::path).toList(),
                 entity.properties().sorted());
@@ -74,19 +76,24 @@ public record Feature(
     }
 
     /**
-     * Returns a copy of the entity in which {@code geometry}, {@code categories} and {@code properties} are each
-     * replaced if the body has that member.
+     * Returns a function that copies an entity, and replaces each of {@code geometry}, {@code categories} and {@code
+     * properties} if the body has that member.
      *
      * @throws HttpStatusException 400 if the body has any other member, or if any part of it cannot be stored
      */
-    static PhysicalEntity patch(PhysicalEntity entity, JsonNode body) {
+    static UnaryOperator<PhysicalEntity> patch(JsonNode body) {
         require(body.isObject(), "body: expected one JSON object");
         requireOnly(List.of("geometry", "categories", "properties"), body);
-        return new PhysicalEntity(
+        Optional<Geometry> geometry = Optional.ofNullable(body.get("geometry")).map(geoJson -> geometry(geoJson));
+        Optional<SortedSet<Category>> categories =
+                Optional.ofNullable(body.get("categories")).map(list -> categories(list));
+        Optional<EntityProperties> properties =
+                Optional.ofNullable(body.get("properties")).map(object -> properties(object));
+        return entity -> new PhysicalEntity(
                 entity.id(),
-                body.has("geometry") ? geometry(body.get("geometry")) : entity.geometry(),
-                body.has("categories") ? categories(body.get("categories")) : entity.categories(),
-                body.has("properties") ? properties(body.get("properties")) : entity.properties());
+                geometry.orElse(entity.geometry()),
+                categories.orElse(entity.categories()),
+                properties.orElse(entity.properties()));
     }
 
     private static Geometry geometry(JsonNode geoJson) {

@@ -345,7 +345,7 @@ function rejections({ rejected, rejections }) {
 }
 
 function renderFindings({ preview, outcome = preview.outcome }) {
-    const { added, replaced, rejected, duplicates, repaired, skipped, categories } = outcome;
+    const { entities, added, replaced, rejected, duplicates, repaired, skipped, categories } = outcome;
     const [example] = preview.features;
     const figure = (name, value, tone) =>
         h(`div.card${value > 0 && tone ? `.${tone}` : ''}`, h('dt', name), h('dd', number(value)));
@@ -353,8 +353,8 @@ function renderFindings({ preview, outcome = preview.outcome }) {
         findings,
         h(
             'dl.figures',
-            figure('New', added),
-            figure(current.outcome ? 'Replaced' : 'To replace', replaced, 'warn'),
+            added == null ? figure('New or replaced', entities) : figure('New', added),
+            replaced != null && figure(current.outcome ? 'Replaced' : 'To replace', replaced, 'warn'),
             figure('Rejected', rejected, 'bad'),
         ),
         duplicates > 0 &&
@@ -369,7 +369,7 @@ function renderFindings({ preview, outcome = preview.outcome }) {
                 skipped > 0 &&
                     `${count(skipped, 'feature')} without a category ${skipped > 1 ? 'are' : 'is'} left out. `,
                 !current.outcome &&
-                    preview.features.length < added + replaced &&
+                    preview.features.length < entities &&
                     `The map shows a sample of ${number(preview.features.length)}.`,
             ),
         rejections(outcome),
@@ -396,11 +396,11 @@ const consequences = ({ replaced, rejected }) =>
 
 function renderDecision() {
     const { preview, outcome, task, error, refusal, isImporting, isStale } = current;
-    const size = preview ? preview.outcome.added + preview.outcome.replaced : 0;
+    const size = preview?.outcome.entities ?? 0;
     const entities = (value) => count(value, 'entity', 'entities');
     failure.textContent = error ?? refusal ?? (task ? '' : (preview?.problem ?? ''));
     bar.hidden = !task;
-    if (outcome) status.textContent = `Imported ${entities(outcome.added + outcome.replaced)}.`;
+    if (outcome) status.textContent = `Imported ${entities(outcome.entities)}.`;
     else if (!task) status.textContent = failure.textContent ? '' : consequences(preview?.outcome ?? {});
     form.inert = Boolean(isImporting);
     confirm.hidden = Boolean(outcome);
