@@ -51,7 +51,6 @@ class DamagedStoreIT {
             change(tasks.resolve("0_1"), "MANIFEST-", bytes -> Arrays.copyOf(bytes, bytes.length / 2));
             change(tasks.resolve("0_2"), "CURRENT", bytes -> GARBAGE);
             Files.delete(files(tasks.resolve("0_3"), "CURRENT").get(0));
-            // RocksDB opens this store, but ends an iteration silently at the damaged block.
             change(tasks.resolve("0_4"), ".sst", bytes -> {
                 bytes[10]++;
                 return bytes;
