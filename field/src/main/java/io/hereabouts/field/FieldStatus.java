@@ -1,7 +1,6 @@
 package io.hereabouts.field;
 
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The status of a field edge, which the edge serves as JSON at {@link #PATH}. An age in seconds is -1 if no uplink has
@@ -45,12 +44,7 @@ public record FieldStatus(
             long maxBytes,
             String full,
             String deadLetters,
-            List<JournalDamage> damage) {
-        public JournalStatus {
-            // The JSON of a field edge of version 1.0.0 has no such list.
-            damage = Objects.requireNonNullElse(damage, List.of());
-        }
-    }
+            List<JournalDamage> damage) {}
 
     /**
      * A damaged journal that the edge has replaced and kept for inspection.

@@ -29,10 +29,7 @@ final class SyncMark implements AutoCloseable {
         this.file = new RandomAccessFile(journal.resolve(FILE).toFile(), "rw");
     }
 
-    /**
-     * Returns the stored sequence number, or 0 if the file is damaged or missing. Journals of version 1.0.0 have no
-     * such file.
-     */
+    /** Returns the stored sequence number, or 0 if the file is damaged or missing. */
     static long read(Path journal) {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(journal.resolve(FILE)));

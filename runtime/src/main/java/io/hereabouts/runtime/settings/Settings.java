@@ -8,7 +8,6 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
-import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.io.Reader;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
@@ -44,15 +42,6 @@ public final class Settings {
                     + " whilst being converted (?:\\S+Exception: )*(?:SRCFG\\d+: )?(.*)",
             Pattern.DOTALL);
     private static final Pattern UNKNOWN = Pattern.compile("SRCFG00050: hereabouts\\.(\\S+) in ");
-
-    /** The settings of version 1.0 that no longer exist, each with the advice for a user who still sets it. */
-    private static final Map<String, String> REMOVED = new TreeMap<>(Map.of(
-            "bridge.topics", "delete it, because every message now reaches the subscribers of all edges",
-            "mqtt.persistence", "delete it, because all sessions and retained messages are now stored in Kafka",
-            "mqtt.allow-anonymous",
-                    "delete it, and use security.file to restrict who may connect; without that"
-                            + " file, every client may connect",
-            "edge.max-payload", "set mqtt.max-packet instead, which limits all packets"));
 
     private Settings() {}
 
@@ -89,7 +78,6 @@ public final class Settings {
             builder.withSources(
                     new PropertiesConfigSource(read(file.get()), file.get().toString(), FILE));
         }
-        refuseRemoved(builder.build());
         for (String warning : SettingNames.warnings(environment.keySet())) {
             // The logger is not a constant, because starting the logging system would slow down every short command.
             LoggerFactory.getLogger(Settings.class).warn(warning);
@@ -101,22 +89,6 @@ public final class Settings {
             for (int i = 0; i < e.getProblemCount(); i++) {
                 problems.add(plain(String.valueOf(e.getProblem(i).getMessage())));
             }
-            throw new InvalidSettingsException(problems);
-        }
-    }
-
-    /**
-     * Rejects the settings that version 2.0 has removed. The configuration library's check for unknown keys is not
-     * enough, because it ignores environment variables.
-     */
-    private static void refuseRemoved(SmallRyeConfig config) throws InvalidSettingsException {
-        List<String> problems = new ArrayList<>();
-        REMOVED.forEach((key, advice) -> {
-            if (config.getConfigValue("hereabouts." + key).getValue() != null) {
-                problems.add(key + " was removed in version 2.0: " + advice);
-            }
-        });
-        if (!problems.isEmpty()) {
             throw new InvalidSettingsException(problems);
         }
     }

@@ -9,13 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsTest {
@@ -178,21 +176,5 @@ class SettingsTest {
         assertThatThrownBy(() -> Settings.kafka(Settings.load(Optional.empty(), login, Map.of())))
                 .hasMessageContaining("sasl.jaas.config is invalid")
                 .hasMessageNotContaining("hunter2");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "bridge.topics, delete it",
-        "mqtt.persistence, delete it",
-        "mqtt.allow-anonymous, security.file",
-        "edge.max-payload, mqtt.max-packet"
-    })
-    void shouldSayWhatToDoAboutARemovedSetting(String key, String advice) {
-        String variable = "HEREABOUTS_" + key.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
-
-        assertThatThrownBy(() -> Settings.load(Optional.empty(), Map.of(key, "1"), Map.of()))
-                .hasMessageContainingAll(key + " was removed", advice);
-        assertThatThrownBy(() -> Settings.load(Optional.empty(), Map.of(), Map.of(variable, "1")))
-                .hasMessageContainingAll(key + " was removed", advice);
     }
 }
