@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.TrackedEntityBytes;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,7 +73,7 @@ final class EntityStore implements AutoCloseable {
     private int earlyPages;
 
     /**
-     * Wraps a state store, and counts the entities in it. Counting takes a few seconds per million entities.
+     * Wraps a state store, and counts the entities in it. Counting takes about a second per million entities.
      *
      * @param cacheBytes the maximum heap in bytes for the cache of decoded entities
      * @param onDelete is called with the id of each entity that is deleted, for whichever reason
@@ -177,7 +178,7 @@ final class EntityStore implements AutoCloseable {
 
     private static String ownerOf(byte[] state) {
         try {
-            return Framing.decode(state, TrackedEntity.class).getOwner();
+            return TrackedEntityBytes.owner(state);
         } catch (UndecodableException e) {
             return EntityQuota.NO_OWNER;
         }

@@ -208,6 +208,7 @@ final class EntityTrack {
     TrackedEntity toRecord(long writtenAt, boolean written) {
         return new TrackedEntity(
                 lastHeard,
+                owner,
                 live.fix(),
                 payloads,
                 live.tracks(),
@@ -216,8 +217,7 @@ final class EntityTrack {
                 written,
                 live.fixTopic(),
                 silence.liveTopics(),
-                replayed.toRecords(),
-                owner);
+                replayed.toRecords());
     }
 
     /**

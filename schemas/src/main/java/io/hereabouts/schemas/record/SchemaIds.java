@@ -91,6 +91,8 @@ public final class SchemaIds {
     public static final int TRACKED_ENTITY = BASE + 32;
     public static final int UPTIME_CHECKPOINT = BASE + 33;
 
+    static final int TRACKED_ENTITY_WITHOUT_OWNER = BASE + 30;
+
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
             Map.entry(INTEREST_REQUEST, InterestRequest.getClassSchema()),
@@ -127,7 +129,7 @@ public final class SchemaIds {
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
             Map.entry(BASE + 17, "session_cursor-1.0.avsc"),
             Map.entry(BASE + 20, "relayed_publication-1.0.avsc"),
-            Map.entry(BASE + 30, "tracked_entity-2.0.avsc")));
+            Map.entry(TRACKED_ENTITY_WITHOUT_OWNER, "tracked_entity-2.0.avsc")));
 
     /** The schemas, by id, that the next release will write. This release only reads them. */
     private static final Map<Integer, Schema> NEXT = read(Map.of());

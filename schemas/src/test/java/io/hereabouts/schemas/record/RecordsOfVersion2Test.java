@@ -38,11 +38,15 @@ class RecordsOfVersion2Test {
     private static final StateFix PARKED = new StateFix(13.4248, 52.4869, 0f, 1_798_632_012_418L);
 
     private static <T extends SpecificRecord> T read(Class<T> type) throws Exception {
+        return Framing.decode(bytesOf(type), type);
+    }
+
+    private static byte[] bytesOf(Class<?> type) throws Exception {
         Properties records = new Properties();
         try (InputStream file = RecordsOfVersion2Test.class.getResourceAsStream("written-by-2.0.0.properties")) {
             records.load(file);
         }
-        return Framing.decode(Base64.getDecoder().decode(records.getProperty(type.getSimpleName())), type);
+        return Base64.getDecoder().decode(records.getProperty(type.getSimpleName()));
     }
 
     @Test
@@ -104,5 +108,6 @@ class RecordsOfVersion2Test {
                 .containsExactly("site/12");
         assertThat(van.getSilenceTimers()).extracting(SilenceTimer::getRule).containsExactly("vans");
         assertThat(van.getOwner()).isEmpty();
+        assertThat(TrackedEntityBytes.owner(bytesOf(TrackedEntity.class))).isEmpty();
     }
 }
