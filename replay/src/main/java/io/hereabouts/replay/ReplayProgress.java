@@ -31,7 +31,7 @@ public interface ReplayProgress {
     /**
      * Reports that the replay has to wait, so that it does not delay live publications.
      *
-     * @param cause what the replay is waiting for, such as {@code the trackers (lag 5200)}
+     * @param cause what the replay is waiting for, such as {@code the trackers}
      */
     default void waiting(String cause) {}
 

@@ -181,7 +181,7 @@ class EventsIT {
         ReplayProgress progress = new ReplayProgress() {
             @Override
             public void waiting(String cause) {
-                causes.add(cause.replaceAll(" \\(.*", ""));
+                causes.add(cause);
             }
         };
         Map<String, Object> settings = stack.kafka.kafka.consumer("stuck");

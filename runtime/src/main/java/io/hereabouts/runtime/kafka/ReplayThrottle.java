@@ -51,7 +51,7 @@ public final class ReplayThrottle implements AutoCloseable {
      * @param cause what a writer waits for once these permits are used
      */
     private record Limit(long permits, String cause) {
-        static final Limit NONE = new Limit(Long.MAX_VALUE, "the first measurement of the lag");
+        static final Limit NONE = new Limit(Long.MAX_VALUE, "a measurement of the lag");
     }
 
     private final KafkaConnection kafka;
@@ -104,7 +104,7 @@ public final class ReplayThrottle implements AutoCloseable {
         return waiting.getLast();
     }
 
-    /** Returns what writers are waiting for, such as {@code the trackers (lag 5200)}. */
+    /** Returns what writers are waiting for, such as {@code the trackers}. */
     public String cause() {
         return cause;
     }
@@ -141,10 +141,9 @@ public final class ReplayThrottle implements AutoCloseable {
                 return Limit.NONE;
             }
             Map<Integer, Offsets> offsets = groups.offsets(group, topic);
-            long lag = offsets.values().stream().mapToLong(Offsets::lag).sum();
             long available = windows.computeIfAbsent(group, absent -> new LagWindow())
                     .available(offsets, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-            return new Limit(available, "the " + role + " (lag " + lag + ")");
+            return new Limit(available, "the " + role);
         } catch (ExecutionException | KafkaException e) {
             if (e.getCause() instanceof RetriableException) {
                 return new Limit(0, "Kafka to report the lag of the " + role);
