@@ -1,13 +1,10 @@
-package io.hereabouts.schemas.record;
+package io.hereabouts.schemas.mqtt;
 
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.mqtt.EventTimeProperty;
-import io.hereabouts.schemas.mqtt.ReplayedProperty;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import org.jspecify.annotations.Nullable;
 
 /** Converts publications to fixes, the input of geofence event detection. Edges and trackers both use it. Stateless. */

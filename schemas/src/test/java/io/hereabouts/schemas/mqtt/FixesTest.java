@@ -1,4 +1,4 @@
-package io.hereabouts.schemas.record;
+package io.hereabouts.schemas.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,10 +8,8 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +25,7 @@ class FixesTest {
 
     @Test
     void shouldDateAReplayedReadingOfAFixedEntityByItsEventTime() {
-        Publication publication = Records.publication(new SplittableRandom(1));
+        Publication publication = new Publication();
         publication.put("edge", "east");
         publication.put("eventTime", NOW);
         publication.put("location", new LonLat(1.0, 2.0, 3f, false, null));
@@ -42,7 +40,7 @@ class FixesTest {
     @Test
     void shouldTakeAMarkedPublicationAsReplayedAlsoIfItCameOverMqtt() {
         UserPropertyNames names = new UserPropertyNames("x-");
-        Publication publication = Records.publication(new SplittableRandom(1));
+        Publication publication = new Publication();
         publication.put("edge", "east");
         publication.put("location", new LonLat(1.0, 2.0, 3f, true, null));
         publication.put("userProperties", List.of(new UserProperty("x-replayed", "true")));
@@ -83,8 +81,9 @@ class FixesTest {
     }
 
     private static Fix fix(String edge, long eventTime, @Nullable Long dated, long appendedAt) {
-        Publication publication = Records.publication(new SplittableRandom(1));
+        Publication publication = new Publication();
         publication.put("edge", edge);
+        publication.put("userProperties", List.of());
         publication.put("eventTime", eventTime);
         publication.put("location", new LonLat(1.0, 2.0, 3f, true, dated));
         return Objects.requireNonNull(Fixes.of("bus", publication, UserPropertyNames.DEFAULT, appendedAt, 7));
