@@ -144,6 +144,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 devices,
                 security,
                 publishing,
+                sink,
                 table,
                 subscriptions,
                 dispatcher,

@@ -156,6 +156,11 @@ final class FieldJournal implements Journal {
                 || store(own(run, publication.getTopic(), 0, Framing.encode(relayed)), relayed, publication, id);
     }
 
+    /** Returns whether the journal contains the publication that was passed to {@link #publish} with this id. */
+    boolean hasPublished(String publicationId) {
+        return store.offsetOf(UplinkProtocol.publicId(publicationId)).isPresent();
+    }
+
     /**
      * Appends a publication that this edge need not upload, such as one from the uplink. A duplicate is only counted.
      *

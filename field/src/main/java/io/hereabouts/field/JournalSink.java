@@ -1,6 +1,7 @@
 package io.hereabouts.field;
 
 import io.hereabouts.bridge.publish.Backpressure;
+import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.schemas.avro.Publication;
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the publications of the edge's clients to the journal. Thread-safe; never blocks. */
-final class JournalSink implements Publishing.Sink, Publishing.RetainedSink {
+final class JournalSink implements Publishing.Sink, Publishing.RetainedSink, PublicationLookup {
     /** The size of the write buffer, in which publications wait until they are synced. */
     static final long BUFFER_BYTES = 32L << 20;
 
@@ -55,6 +56,12 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink {
             var unused = log.whenDispatched().thenRun(() -> backpressure.passed(receipt));
         });
         return synced;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isStored(
+            @Nullable String user, String key, String publicationId, long notBefore) {
+        return thread.submit(() -> journal.hasPublished(publicationId));
     }
 
     @Override

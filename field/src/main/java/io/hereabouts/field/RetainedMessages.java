@@ -7,13 +7,14 @@ import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.retained.RetainedIndex;
 import io.hereabouts.bridge.retained.RetainedMessage;
-import io.hereabouts.bridge.retained.RetainedSender;
+import io.hereabouts.bridge.retained.RetainedSenders;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +41,11 @@ final class RetainedMessages implements RetainedSource {
         }
 
         @Override
+        public SourcePosition position() {
+            return new SourcePosition(JournalLog.GENERATION, 0, routed.ref().offset());
+        }
+
+        @Override
         protected RecordRef ref() {
             return routed.ref();
         }
@@ -54,6 +60,7 @@ final class RetainedMessages implements RetainedSource {
     private final JournalLog log;
     private final LocalRouter router;
     private final Outboxes outboxes;
+    private final RetainedSenders senders;
     private final RetainedIndex<Retained> byKey = new RetainedIndex<>();
 
     /**
@@ -72,6 +79,11 @@ final class RetainedMessages implements RetainedSource {
         this.loop = loop;
         this.router = router;
         this.outboxes = outboxes;
+        this.senders = new RetainedSenders(
+                router.subscriptions.table(),
+                outboxes,
+                loop,
+                subscription -> CompletableFuture.completedFuture(matching(subscription)));
         journal.forEachRetained(row -> JournalLog.parse(row, config.names())
                 .ifPresent(
                         parsed -> byKey.put(key(parsed), new Retained(parsed, JournalLog.routed(parsed, List.of())))));
@@ -116,7 +128,7 @@ final class RetainedMessages implements RetainedSource {
     public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
         SubscriptionTable table = router.subscriptions.table();
         Set<Subscription.Key> wanting = granted.stream()
-                .filter(each -> RetainedSender.wantsRetained(each, table.get(each.key())))
+                .filter(each -> RetainedSenders.wantsRetained(each, table.get(each.key())))
                 .map(Subscription::key)
                 .collect(Collectors.toCollection(HashSet::new));
         // The lookup waits until the journal's entries are dispatched, because only then is every acknowledged retained
@@ -124,12 +136,14 @@ final class RetainedMessages implements RetainedSource {
         return log.whenDispatched()
                 .completeOnTimeout(null, 1, TimeUnit.SECONDS)
                 .thenApplyAsync(
-                        dispatched -> new RetainedSender(
-                                table,
-                                outboxes,
-                                loop,
-                                served -> wanting.remove(served.key()) ? matching(served) : List.of()),
+                        dispatched ->
+                                senders.create(served -> wanting.remove(served.key()) ? matching(served) : List.of()),
                         loop);
+    }
+
+    @Override
+    public void restored(String client) {
+        senders.restore(client);
     }
 
     private List<Retained> matching(Subscription subscription) {

@@ -153,7 +153,9 @@ class FieldJournalTest {
     void shouldDeliverOnceWhatIsResentOrComesOnTwoPaths() throws Exception {
         Publication resent =
                 publication("resent").setPublicationId("other").setQos(2).build();
+        assertThat(journal.hasPublished(resent.getPublicationId())).isFalse();
         journal.publish("bus/7", resent, false);
+        assertThat(journal.hasPublished(resent.getPublicationId())).isTrue();
         journal.publish("bus/7", resent, false);
         RelayedPublication twice = relayed(publication("twice")).build();
         journal.receive(twice);

@@ -10,6 +10,7 @@ import io.hereabouts.bridge.diagnostics.AccessChecks;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
+import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.runtime.ClientAttributes;
@@ -65,6 +66,7 @@ public final class Broker {
             Devices devices,
             Security security,
             Publishing publishing,
+            PublicationLookup lookup,
             ClientAttributes table,
             Subscriptions subscriptions,
             DeliveryDispatcher dispatcher,
@@ -94,7 +96,8 @@ public final class Broker {
                 dispatcher,
                 shared,
                 wills,
-                List.of(authorizer, statuses, named),
+                lookup,
+                List.of(retained, authorizer, statuses, named),
                 storeDown);
         this.subscribing = new SubscriptionService(
                 config,

@@ -15,6 +15,7 @@ import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Backpressure;
+import io.hereabouts.bridge.publish.KafkaPublicationLookup;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
@@ -125,6 +126,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 devices,
                 security,
                 publishing,
+                lifecycle.own(new KafkaPublicationLookup(config, generations, retained.retainer())),
                 table,
                 subscriptions,
                 dispatcher,

@@ -9,14 +9,24 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
+import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.ReceivedPublish;
+import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -98,6 +108,67 @@ class RoamingIT {
                 .containsExactly("west"));
         assertThat(stack.claims("car")).containsExactly("west");
         moved.endSession();
+    }
+
+    @Test
+    void shouldSendAllRetainedMessagesOnceToAClientThatMovesInTheMiddle() throws Exception {
+        numbers(0, 3_000).stream()
+                .map(number -> publisher.publishAsync(
+                        MqttPackets.message("kept/" + number, QOS_1, number, "entity", "e" + number)
+                                .extend()
+                                .retain(true)
+                                .build()))
+                .toList()
+                .forEach(ack -> assertThat(ack.join()).isEqualTo(Ack.SUCCESS));
+        try (RawMqtt first = RawMqtt.withSession(east.port(), "reader")) {
+            first.subscribe(new byte[0], "kept/#", 1);
+            assertThat(first.granted(1)).containsExactly(1);
+            first.receiveQos1();
+            publish("kept/live", 1, List.of("live"));
+
+            MqttTestClient moved = resume(west, "reader");
+
+            await().until(() -> moved.payloads().contains("live"));
+            assertThat(moved.payloads()).hasSize(3_001).doesNotHaveDuplicates().endsWith("live");
+            moved.endSession();
+        }
+    }
+
+    /** The records are those of an edge that crashed after it had written the first of two retained messages. */
+    @Test
+    void shouldFinishTheQos2PublicationsThatACrashedEdgeHasLeftInDoubt() throws Exception {
+        long now = System.currentTimeMillis();
+        byte[] key = "x".getBytes(StandardCharsets.UTF_8);
+        Publication written = TestPublications.publication("doubt/1", "written", 2, "first")
+                .setRetain(true)
+                .build();
+        stack.write(stack.topics.publications(), Partitions.partitionOf(key, 3), key, Framing.encode(written));
+        List<ReceivedPublish> received = List.of(
+                new ReceivedPublish(1, "written", false, "x", now),
+                new ReceivedPublish(2, "unwritten", false, "x", now));
+        StoredQueue queue = StoredOutbox.emptyAt(EdgeId.of("crashed"), 0);
+        storeSession(SessionKey.CLAIM, Framing.encode(new SessionClaim("crashed", null, false, null)));
+        storeSession(
+                SessionKey.CURSOR,
+                Framing.encode(new SessionCursor(HOUR, null, "", true, received, null, queue, null)));
+
+        try (RawMqtt back = RawMqtt.withSession(west.port(), "in doubt")) {
+            assertThat(back.publishAgain(2, 1, "doubt/1", "x", "first")).isZero();
+            assertThat(back.publishAgain(2, 2, "doubt/2", "x", "second")).isZero();
+        }
+
+        List<String> ids = new ArrayList<>();
+        for (var record : stack.records(stack.topics.publications())) {
+            ids.add(Framing.decode(record.value(), Publication.class).getPublicationId());
+        }
+        assertThat(ids).containsOnlyOnce("written", "unwritten");
+        MqttTestClient later = stack.client(east, "later");
+        later.subscribe("doubt/1", QOS_1);
+        await().untilAsserted(() -> assertThat(later.payloads()).containsExactly("first"));
+    }
+
+    private void storeSession(String part, byte[] value) {
+        stack.write(stack.topics.sessions(), 0, new SessionKey("in doubt", "run.1", part).bytes(), value);
     }
 
     @Test

@@ -26,9 +26,13 @@ import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +62,9 @@ class EdgeKillIT {
     private static final int PER_SECOND = 500;
     private static final int KILLS = Integer.getInteger("hereabouts.edge.kills", 1);
     private static final int PER_ROUND = 4 * PER_SECOND;
+    private static final int RETAINED = 2_000;
+    private static final String NEIGHBORS = "{\"stages\":[{\"references\":[\"" + CITY.centralZone()
+            + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"touches\"}}]}";
 
     /**
      * The duplicates allowed for each kill: the deliveries of one commit interval of 1 s, doubled because the machine
@@ -106,8 +113,17 @@ class EdgeKillIT {
         offline.client.disconnect();
         MqttTestClient clean = MqttTestClient.connected(port, "clean");
         assertThat(clean.subscribeAsync("t", 1).join()).isEqualTo(Ack.granted(1));
-        MqttTestClient publisher =
-                started.add(MqttTestClient.connected(inProcess("other").port(), "publisher"));
+        int otherPort = inProcess("other").port();
+        MqttTestClient publisher = started.add(MqttTestClient.connected(otherPort, "publisher"));
+        MqttTestClient counter = started.add(MqttTestClient.connected(otherPort, "counter"));
+        counter.subscribe("once", MqttQos.EXACTLY_ONCE);
+        // The edge does not store the sessions after these PUBRECs, so it is as if it had crashed before sending them.
+        for (String id : List.of("moves", "returns")) {
+            assertThat(started.add(RawMqtt.withSession(port, id)).publishQos2(1, "once", "x", id))
+                    .isZero();
+        }
+        beginReadingRetained(publisher, port);
+        List<CompletableFuture<?>> resent = new ArrayList<>();
 
         int sent = 0;
         for (int kill = 0; kill < KILLS; kill++) {
@@ -117,6 +133,9 @@ class EdgeKillIT {
             for (int i = 0; i < PER_ROUND; i++, sent++) {
                 if (i == killAt) {
                     victim.kill();
+                    if (kill == 0) {
+                        resent.add(Background.run(() -> resend(otherPort, "moves")));
+                    }
                     victim = edge("victim", port);
                 }
                 acks.add(publisher.publishAsync("t", 1 + sent % 2, String.valueOf(sent), neighbor()));
@@ -127,6 +146,19 @@ class EdgeKillIT {
                     .allSatisfy(ack -> assertThat(ack.get(60, TimeUnit.SECONDS)).isEqualTo(Ack.SUCCESS));
             victim.awaitReady();
         }
+
+        resent.forEach(CompletableFuture::join);
+        resend(port, "returns");
+        publisher.publish("once", MqttQos.EXACTLY_ONCE, "last", "entity", "x");
+        await().atMost(SOON).until(() -> counter.payloads().contains("last"));
+        assertThat(counter.payloads()).containsExactly("moves", "returns", "last");
+        MqttTestClient reader = started.add(MqttTestClient.create(port, "reader"));
+        assertThat(reader.resumeSession(3_600)).isTrue();
+        publisher.publish("kept/live", MqttQos.AT_LEAST_ONCE, "live", "entity", neighbor());
+        await().atMost(SOON).until(() -> reader.payloads().contains("live"));
+        assertThat(Set.copyOf(reader.payloads()).size())
+                .as("retained messages and the live one")
+                .isEqualTo(RETAINED + 1);
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(CompactedView.sessions(kafka, topics, SessionKey.SUBSCRIPTION_PREFIX))
                         .as("sessions without Session Expiry end with their edge")
@@ -152,6 +184,29 @@ class EdgeKillIT {
                             .map(session::number))
                     .as("QoS 2")
                     .doesNotHaveDuplicates();
+        }
+    }
+
+    /** Retains messages in a neighborhood, and subscribes to them with a client that acknowledges none. */
+    private void beginReadingRetained(MqttTestClient publisher, int port) throws IOException {
+        IntStream.range(0, RETAINED)
+                .mapToObj(i -> MqttPackets.message("kept/" + i, MqttQos.AT_LEAST_ONCE, "v" + i, "entity", neighbor()))
+                .map(message ->
+                        publisher.publishAsync(message.extend().retain(true).build()))
+                .toList()
+                .forEach(CompletableFuture::join);
+        RawMqtt reader = started.add(RawMqtt.withSession(port, "reader"));
+        reader.subscribe(RawMqtt.userProperties(1, "neighborhood", NEIGHBORS), "kept/#", 1);
+        assertThat(reader.granted(1)).containsExactly(1);
+        reader.receiveQos1();
+    }
+
+    private static void resend(int port, String id) {
+        try (RawMqtt client = RawMqtt.withSession(port, id)) {
+            assertThat(client.publishAgain(2, 1, "once", "x", id)).isZero();
+            client.release(1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -274,9 +329,7 @@ class EdgeKillIT {
             this.client =
                     started.add(MqttTestClient.builder(port, id).reconnecting().build());
             client.startSession(3_600);
-            String descriptor = "{\"stages\":[{\"references\":[\"" + CITY.centralZone()
-                    + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"touches\"}}]}";
-            client.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", descriptor);
+            client.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", NEIGHBORS);
         }
 
         void connect() {

@@ -39,6 +39,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.EdgeKeystore;
@@ -62,6 +63,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -195,6 +197,35 @@ class FieldEdgeIT {
                 .containsAll(numbered("", 20))
                 .contains("local")
                 .endsWith("live");
+    }
+
+    @Test
+    void shouldSendTheRestOfTheRetainedMessagesAfterARestart() throws Exception {
+        FieldEdge tram = stack.launch("restarted");
+        MqttTestClient publisher = stack.client(tram.port(), "publisher");
+        numbered("", 2_000).stream()
+                .map(each -> MqttPackets.message("stop/" + each, QOS_1, each)
+                        .extend()
+                        .retain(true)
+                        .build())
+                .map(publisher::publishAsync)
+                .toList()
+                .forEach(CompletableFuture::join);
+        try (RawMqtt display = RawMqtt.withSession(tram.port(), "display")) {
+            display.subscribe(new byte[0], "stop/#", 1);
+            assertThat(display.granted(1)).containsExactly(1);
+            display.receiveQos1();
+        }
+        tram.close();
+
+        try (MqttTestClient display =
+                MqttTestClient.create(stack.launch("restarted").port(), "display")) {
+            assertThat(display.resumeSession(0)).isTrue();
+            display.publish("stop/next", QOS_1, "live");
+
+            await().atMost(TIMEOUT).until(() -> display.payloads().contains("live"));
+            assertThat(display.payloads().size()).isEqualTo(2_001);
+        }
     }
 
     private static void retain(MqttTestClient client, String topic, String payload) {

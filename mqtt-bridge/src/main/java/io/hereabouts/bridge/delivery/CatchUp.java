@@ -289,6 +289,8 @@ final class CatchUp {
             outbox.progress.catchingUp = false;
             outbox.markChanged();
             subscriptions.caughtUp(outbox.client);
+            // A placeholder of retained messages may have waited for the end of the catch-up.
+            outbox.pumpAndFlush(outboxes.clock.millis());
         }
     }
 

@@ -44,7 +44,7 @@ final class Copy {
     /** True if the copy's next packet (PUBLISH or PUBREL) has yet to be written on the current connection. */
     boolean due;
 
-    /** True while the copy's next packet must wait until the session is stored, as QoS 2 requires. */
+    /** True while the copy's next packet must wait until the session is stored, for example at QoS 2. */
     boolean storing;
 
     /** The value of {@code messages-lost} that was sent with this copy. Reset to 0 when the client acknowledges it. */

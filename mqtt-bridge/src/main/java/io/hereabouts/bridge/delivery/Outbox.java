@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -59,6 +61,9 @@ public final class Outbox {
     final CopyQueue waiting;
     final SendWindow window = new SendWindow();
     final Deque<Placeholder> placeholders = new ArrayDeque<>(0);
+
+    /** The placeholders with which the outbox was decoded, until {@link Placeholder#takeStored} is called. */
+    List<StoredPlaceholder> storedPlaceholders = List.of();
 
     /**
      * The user whose share of memory this outbox consumes; null without a security file. The payloads of one outbox may
@@ -113,6 +118,7 @@ public final class Outbox {
     private static final class Connection {
         final Link link;
         final int window;
+        final long openedAt;
         List<Outbound> batch = new ArrayList<>();
         long unwrittenBytes;
         long unreportedBytes;
@@ -123,7 +129,8 @@ public final class Outbox {
          */
         boolean mayBeSlow;
 
-        Connection(Link link, int maxWindow) {
+        Connection(Link link, int maxWindow, long openedAt) {
+            this.openedAt = openedAt;
             this.link = link;
             this.window = Math.min(link.options().receiveMaximum(), maxWindow);
         }
@@ -148,7 +155,7 @@ public final class Outbox {
      */
     public void connected(Link link, @Nullable Storage persistent, long now) {
         disconnected();
-        Connection opened = new Connection(link, outboxes.maxInFlight);
+        Connection opened = new Connection(link, outboxes.maxInFlight, now);
         opened.mayBeSlow = isEmpty();
         connection = opened;
         storage = persistent;
@@ -177,7 +184,12 @@ public final class Outbox {
         }
         window.copies().forEach(this::unload);
         waiting.front().forEach(this::unload);
+        placeholders.forEach(Placeholder::disconnected);
         account();
+    }
+
+    OptionalLong connectedAt() {
+        return connection == null ? OptionalLong.empty() : OptionalLong.of(connection.openedAt);
     }
 
     /**
@@ -361,11 +373,7 @@ public final class Outbox {
             if (copy.recipient.qos() > 0) {
                 outboxes.needingCursor.add(client);
                 waiting.addFirst(copy);
-                if (connection != null) {
-                    load(copy, next.message());
-                }
-            } else if (connection == null) {
-                outboxes.dropped(copy, DropReason.OFFLINE);
+                load(copy, next.message());
             } else {
                 copy.message = next.message();
                 qos0.addFirst(copy);
@@ -373,6 +381,11 @@ public final class Outbox {
                 qos0Bytes += copy.ref.loadedBytes();
                 outboxes.payloads.add(user, copy.ref.loadedBytes());
             }
+        }
+        markChanged();
+        // QoS 0 means at most once, so these copies wait until the stored placeholder no longer includes them.
+        if (hasNextQos0()) {
+            store(qos0.element());
         }
     }
 
@@ -403,7 +416,13 @@ public final class Outbox {
             progressed = sendDue(to, now) || admit(to, now);
             progressed |= sendQos0(to, now);
         }
-        if (!placeholders.isEmpty() && !hasNextWaiting() && !hasNextQos0() && window.nextDue() == null) {
+        // A session that is catching up may still lack the neighborhoods and areas that select its retained messages.
+        if (!placeholders.isEmpty()
+                && to != null
+                && !isCatchingUp()
+                && !hasNextWaiting()
+                && !hasNextQos0()
+                && window.nextDue() == null) {
             placeholders.element().reachedHead();
         }
         account();
@@ -423,7 +442,7 @@ public final class Outbox {
     }
 
     private boolean sendQos0(Connection to, long now) {
-        if (!hasNextQos0()) {
+        if (!hasNextQos0() || qos0.element().storing) {
             return false;
         }
         Copy copy = removeQos0();
@@ -700,13 +719,15 @@ public final class Outbox {
     /**
      * Returns whether the session must store its own cursor, because the edge's checkpoint at the start of the current
      * {@linkplain Outboxes#nextRound round} does not describe it. That is the case if the session is catching up, or
-     * has a copy from an earlier round, an unreported loss, or event state that is not stored.
+     * has a copy from an earlier round, an unreported loss, unsent retained messages, or event state that is not
+     * stored.
      */
     public boolean isLagging() {
         Copy oldest = oldest();
         return isCatchingUp()
                 || outboxes.fanOut.events.needOwnCursor(client)
                 || lost > 0
+                || placeholders.stream().anyMatch(each -> each.toRecord().isPresent())
                 || (oldest != null && oldest.round != outboxes.round);
     }
 

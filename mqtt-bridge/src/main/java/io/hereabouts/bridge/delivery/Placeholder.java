@@ -1,7 +1,12 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.schemas.avro.StoredPlaceholder;
+import io.hereabouts.schemas.avro.UnsentRetained;
 import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,12 +14,22 @@ import org.jspecify.annotations.Nullable;
  * that are offered later wait behind the placeholder, whatever their QoS, so that the retained messages arrive first.
  *
  * <p>The retained messages are inserted in batches, as fast as the client receives them, so their number is not limited
- * by the queue's size. A placeholder is not stored with the session, but inserted copies are. Owned by the edge loop.
+ * by the queue's size. Nothing is inserted while the client is offline or its session is catching up. A placeholder is
+ * stored with the session, together with the progress of its {@link Sender}. Owned by the edge loop.
  */
 public final class Placeholder {
 
     /** A retained message and its recipient, to be inserted before a placeholder. */
     public record Insertion(Recipient recipient, RecordRef ref, Message message) {}
+
+    /** The source of the retained messages for one placeholder. */
+    public interface Sender {
+        /** Returns, for each subscription, the messages that have yet to be inserted. */
+        List<UnsentRetained> unsent();
+
+        /** Frees the lists of messages, because the client has disconnected. Must not call the outbox. */
+        void disconnected();
+    }
 
     private static final long MAX_BATCH_BYTES = 1L << 20;
     private static final long OVERHEAD_BYTES = 500;
@@ -31,30 +46,70 @@ public final class Placeholder {
 
     private final Outboxes outboxes;
     private final Outbox outbox;
+    private final Sender sender;
     private @Nullable Runnable task;
     private long chargedBytes;
     private boolean open = true;
 
-    private Placeholder(Outboxes outboxes, Outbox outbox) {
+    private Placeholder(Outboxes outboxes, Outbox outbox, Sender sender) {
         this.outboxes = outboxes;
         this.outbox = outbox;
+        this.sender = sender;
     }
 
     /** Appends a placeholder to the client's queues. Returns null if the client has no session. */
-    public static @Nullable Placeholder append(Outboxes outboxes, String client) {
+    public static @Nullable Placeholder append(Outboxes outboxes, String client, Sender sender) {
         Outbox outbox = outboxes.of(client);
         if (outbox == null) {
             return null;
         }
-        var placeholder = new Placeholder(outboxes, outbox);
+        var placeholder = new Placeholder(outboxes, outbox, sender);
         outbox.append(placeholder);
         return placeholder;
     }
 
     /**
-     * Reserves memory for a list of this many retained messages, until the placeholder is closed. If the share of the
-     * client's user has too little memory left, counts the messages as dropped and returns false. The first list of a
-     * client always fits if it has at most {@link CopyQueue#PAGE_SIZE} messages.
+     * Returns the placeholders that were stored with a session which has just been restored. The caller must pass each
+     * of them to {@link #restore}, in order, in the same task of the edge loop.
+     */
+    public static List<StoredPlaceholder> takeStored(Outboxes outboxes, String client) {
+        Outbox outbox = Objects.requireNonNull(outboxes.of(client));
+        List<StoredPlaceholder> stored = outbox.storedPlaceholders;
+        outbox.storedPlaceholders = List.of();
+        return stored;
+    }
+
+    /** Puts a placeholder back at its stored position in the client's queue. */
+    public static Placeholder restore(Outboxes outboxes, String client, StoredPlaceholder stored, Sender sender) {
+        Placeholder placeholder = Objects.requireNonNull(append(outboxes, client, sender));
+        placeholder.waitingIndex =
+                Math.min(placeholder.waitingIndex, placeholder.outbox.waiting.headIndex + stored.getAhead());
+        placeholder.charge(OVERHEAD_BYTES * stored.getUnsent().size());
+        return placeholder;
+    }
+
+    /** Returns the form in which the placeholder is stored; empty if all its messages have been inserted. */
+    Optional<StoredPlaceholder> toRecord() {
+        List<UnsentRetained> unsent = sender.unsent();
+        return unsent.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new StoredPlaceholder(Math.max(0, waitingIndex - outbox.waiting.headIndex), unsent));
+    }
+
+    void disconnected() {
+        sender.disconnected();
+        charge(OVERHEAD_BYTES * sender.unsent().size() - chargedBytes);
+    }
+
+    /** Returns when the client's current connection began, in milliseconds since 1970; empty if it is offline. */
+    public OptionalLong connectedAt() {
+        return outbox.connectedAt();
+    }
+
+    /**
+     * Reserves memory for a list of this many retained messages, until the placeholder is closed or the client
+     * disconnects. If the share of the client's user has too little memory left, counts the messages as dropped and
+     * returns false. The first list of a client always fits if it has at most {@link CopyQueue#PAGE_SIZE} messages.
      */
     public boolean reserve(int messages, int qos) {
         long bytes = OVERHEAD_BYTES + MESSAGE_BYTES * messages;
@@ -66,14 +121,18 @@ public final class Placeholder {
             }
             return false;
         }
-        outboxes.payloads.add(outbox.user, bytes);
-        chargedBytes += bytes;
+        charge(bytes);
         return true;
     }
 
+    private void charge(long bytes) {
+        outboxes.payloads.add(outbox.user, bytes);
+        chargedBytes += bytes;
+    }
+
     /**
-     * Runs the task once, as soon as all copies before the placeholder are sent. The task runs while the outbox is
-     * sending, so it must not call the outbox directly.
+     * Runs the task once, as soon as the client is connected and all copies before the placeholder are sent. The task
+     * runs while the outbox is sending, so it must not call the outbox directly.
      */
     public void whenAtHead(Runnable next) {
         task = next;
@@ -94,8 +153,8 @@ public final class Placeholder {
     }
 
     /**
-     * Inserts copies before the placeholder, which must be at the head of the queues. Does nothing if the placeholder
-     * is closed or the session is gone.
+     * Inserts copies before the placeholder, which must be at the head of the queues. The client must be connected.
+     * Does nothing if the placeholder is closed.
      */
     public void insert(List<Insertion> batch) {
         if (open) {
@@ -106,13 +165,13 @@ public final class Placeholder {
     /** Removes the placeholder, so that the copies behind it can be sent. */
     public void close() {
         release();
+        outbox.markChanged();
         outbox.pumpAndFlush(outboxes.clock.millis());
     }
 
     void release() {
         open = false;
         outbox.placeholders.remove(this);
-        outboxes.payloads.add(outbox.user, -chargedBytes);
-        chargedBytes = 0;
+        charge(-chargedBytes);
     }
 }

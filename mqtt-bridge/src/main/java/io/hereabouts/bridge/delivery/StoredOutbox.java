@@ -59,7 +59,10 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                         ByteBuffer.wrap(back.framed()),
                         needs,
                         outbox.lost,
-                        outbox.upgradesQos),
+                        outbox.upgradesQos,
+                        outbox.placeholders.stream()
+                                .flatMap(each -> each.toRecord().stream())
+                                .toList()),
                 pages);
     }
 
@@ -102,14 +105,15 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                 ByteBuffer.wrap(Page.of(List.of()).framed()),
                 Map.of(),
                 outbox.lost,
-                outbox.upgradesQos);
+                outbox.upgradesQos,
+                List.of());
     }
 
     /** Returns an empty stored queue that resumes at this offset of the edge's deliveries. */
     public static StoredQueue emptyAt(EdgeId edge, long offset) {
         ByteBuffer none = ByteBuffer.wrap(Page.of(List.of()).framed());
         return new StoredQueue(
-                edge.value(), offset, List.of(), true, List.of(), none, 0L, 0, none, Map.of(), 0L, false);
+                edge.value(), offset, List.of(), true, List.of(), none, 0L, 0, none, Map.of(), 0L, false, List.of());
     }
 
     /**
@@ -131,6 +135,7 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
         Outbox outbox = new Outbox(client, new Progress(edge, queue.getOffset(), seen), all);
         outbox.upgradesQos = queue.getUpgradesQos();
         outbox.lost = queue.getLost();
+        outbox.storedPlaceholders = queue.getPlaceholders();
         List<Copy> front = Page.decode(client, queue.getFront());
         int inFlight = Math.min(front.size(), queue.getPacketIds().size());
         for (int i = 0; i < inFlight; i++) {

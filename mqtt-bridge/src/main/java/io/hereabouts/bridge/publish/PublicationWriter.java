@@ -73,6 +73,11 @@ public final class PublicationWriter implements Publishing.Sink {
         return producer;
     }
 
+    /** Returns the producer that writes publications of QoS 2, which retries until Kafka acknowledges them. */
+    public EdgeProducer qos2Producer() {
+        return qos2Producer;
+    }
+
     /** Returns the generation to which publications are currently written. */
     public Generation generation() {
         return target.generation;

@@ -240,6 +240,7 @@ public final class Publishing {
             @Nullable String user, ReceivedPublishes session, int packetId, String key, Publication publication) {
         Supplier<CompletableFuture<Void>> write = () -> session.accept(
                 packetId,
+                key,
                 publication.getPublicationId(),
                 id -> send(
                         user,

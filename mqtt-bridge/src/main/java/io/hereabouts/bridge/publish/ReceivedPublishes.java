@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A persistent session stores the packet id and the {@code publication-id} before the publication is written. It
  * stores their removal before the PUBCOMP is sent. An edge that stops or hands the session over also stores which
- * publications Kafka has acknowledged. After a crash that information is missing, so a resent PUBLISH is written again,
- * with the same {@code publication-id}. Thread-safe.
+ * publications Kafka has acknowledged. After a crash or a failed write, a publication is <em>in doubt</em>: it may or
+ * may not be in Kafka. {@link #lookUp} must then find out, before the client may send the PUBLISH again. Thread-safe.
  */
 public final class ReceivedPublishes {
 
@@ -28,23 +30,41 @@ public final class ReceivedPublishes {
     private static final class Entry {
         final String publicationId;
 
-        /**
-         * The result of writing the publication to Kafka. Null if the session was restored after a crash, and it is
-         * unknown whether the crashed edge wrote the publication.
-         */
+        /** A log append time from before the write began, in milliseconds since 1970. */
+        final long notBefore;
+
+        /** The key under which the publication may be in Kafka; empty after a lookup has not found it. */
+        String key;
+
+        /** The result of writing the publication to Kafka; null if no write of this edge is known. */
         @Nullable
         CompletableFuture<Void> written;
 
-        Entry(String publicationId, @Nullable CompletableFuture<Void> written) {
+        boolean isBeingLookedUp;
+
+        Entry(String publicationId, String key, long notBefore, @Nullable CompletableFuture<Void> written) {
             this.publicationId = publicationId;
+            this.key = key;
+            this.notBefore = notBefore;
             this.written = written;
         }
 
         boolean isWritten() {
             return written != null && written.isDone() && !written.isCompletedExceptionally();
         }
+
+        boolean isInDoubt() {
+            return !key.isEmpty() && (written == null || written.isCompletedExceptionally());
+        }
+
+        ReceivedPublish toRecord(int packetId) {
+            return isWritten()
+                    ? new ReceivedPublish(packetId, publicationId, true, "", 0L)
+                    : new ReceivedPublish(packetId, publicationId, false, key, notBefore);
+        }
     }
 
+    private final LongSupplier kafkaTime;
     private final Executor whenStored;
     private final Map<Integer, Entry> byPacketId = new LinkedHashMap<>(2);
     private CompletableFuture<Void> lastRelease = DONE;
@@ -56,11 +76,41 @@ public final class ReceivedPublishes {
      * @param stored the result of {@link #toList} when the session was last stored
      * @param whenStored runs each task after Kafka has stored the session in the state that it had when the task was
      *     submitted. Tasks run in order.
+     * @param kafkaTime returns a recent log append time, in milliseconds since 1970; called on any thread
      */
-    public ReceivedPublishes(List<ReceivedPublish> stored, Executor whenStored) {
+    public ReceivedPublishes(List<ReceivedPublish> stored, Executor whenStored, LongSupplier kafkaTime) {
+        this.kafkaTime = kafkaTime;
         this.whenStored = whenStored;
         stored.forEach(each -> byPacketId.put(
-                each.getPacketId(), new Entry(each.getPublicationId(), each.getWritten() ? DONE : null)));
+                each.getPacketId(),
+                new Entry(
+                        each.getPublicationId(), each.getKey(), each.getNotBefore(), each.getWritten() ? DONE : null)));
+    }
+
+    /** Returns whether any publication is in doubt, so that a resent PUBLISH could not be answered correctly. */
+    public synchronized boolean isInDoubt() {
+        return byPacketId.values().stream().anyMatch(Entry::isInDoubt);
+    }
+
+    /**
+     * Starts a lookup for each publication that is in doubt and has no lookup under way.
+     *
+     * @param decided runs on any thread after each lookup. The caller should then store the session.
+     */
+    public synchronized void lookUp(Function<ReceivedPublish, CompletableFuture<Boolean>> isStored, Runnable decided) {
+        byPacketId.forEach((packetId, entry) -> {
+            if (entry.isInDoubt() && !entry.isBeingLookedUp) {
+                entry.isBeingLookedUp = true;
+                var unused = isStored.apply(entry.toRecord(packetId))
+                        .thenAccept(stored -> decide(entry, stored))
+                        .thenRun(decided);
+            }
+        });
+    }
+
+    private synchronized void decide(Entry entry, boolean isStored) {
+        entry.key = "";
+        entry.written = isStored ? DONE : null;
     }
 
     /** Sets whether the session outlives its connection. */
@@ -82,15 +132,16 @@ public final class ReceivedPublishes {
      * Records the packet id of a PUBLISH, and writes its publication. In a persistent session, the write waits until
      * the packet id is stored. The result completes when Kafka has stored the publication.
      *
+     * @param key the key of the publication in Kafka
      * @param freshId the {@code publication-id} to use, unless an earlier attempt has already assigned one
      * @param write writes the publication with the given {@code publication-id}
      */
     public synchronized CompletableFuture<Void> accept(
-            int packetId, String freshId, Function<String, CompletableFuture<Void>> write) {
+            int packetId, String key, String freshId, Function<String, CompletableFuture<Void>> write) {
         Entry before = byPacketId.get(packetId);
         String id = before == null ? freshId : before.publicationId;
         CompletableFuture<Void> written = new CompletableFuture<>();
-        byPacketId.put(packetId, new Entry(id, written));
+        byPacketId.put(packetId, new Entry(id, key, kafkaTime.getAsLong(), written));
         if (persistent) {
             whenStored.execute(() -> write(() -> write.apply(id), written));
         } else {
@@ -160,11 +211,18 @@ public final class ReceivedPublishes {
         return writing == 0;
     }
 
+    /** Returns a future that completes when all publications that were accepted so far are written or have failed. */
+    public synchronized CompletableFuture<?> writesEnded() {
+        return CompletableFuture.allOf(byPacketId.values().stream()
+                        .flatMap(entry -> Stream.ofNullable(entry.written))
+                        .toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> null);
+    }
+
     /** Returns the state to store with the session. */
     public synchronized List<ReceivedPublish> toList() {
         List<ReceivedPublish> stored = new ArrayList<>();
-        byPacketId.forEach(
-                (packetId, entry) -> stored.add(new ReceivedPublish(packetId, entry.publicationId, entry.isWritten())));
+        byPacketId.forEach((packetId, entry) -> stored.add(entry.toRecord(packetId)));
         return stored;
     }
 }

@@ -117,7 +117,7 @@ final class Retained extends RetainedMessage {
         return key;
     }
 
-    /** Returns the position of the publication in the Kafka topic {@code publications}. */
+    @Override
     public SourcePosition position() {
         return version.position();
     }

@@ -84,6 +84,7 @@ final class RetainedDeliveries {
     private final RetainedTable table;
     private final Outboxes outboxes;
     private final Executor loop;
+    private final RetainedSenders senders;
     private final InstantSource clock;
     private final Consumer<RetainedLookup> reader;
     private final LastDeliveredPositions live = new LastDeliveredPositions();
@@ -116,6 +117,7 @@ final class RetainedDeliveries {
         this.loop = loop;
         this.clock = clock;
         this.reader = reader;
+        this.senders = new RetainedSenders(subscriptions, outboxes, loop, this::searchAgain);
     }
 
     /** Finds the retained messages for the subscriptions of one SUBSCRIBE; see {@link RetainedSource#lookUp}. */
@@ -126,25 +128,35 @@ final class RetainedDeliveries {
             if (replaced == null) {
                 starts.remove(subscription.key());
             }
-            if (RetainedSender.wantsRetained(subscription, replaced)) {
+            if (RetainedSenders.wantsRetained(subscription, replaced)) {
                 requests.put(subscription.key(), new RetainedRequest(subscription, replaced != null));
             }
         }
         long liveCountAtLookup = liveCount;
-        Function<RetainedLookup.Snapshot, RetainedSource.Matches> sender = snapshot -> new RetainedSender(
-                subscriptions,
-                outboxes,
-                loop,
-                served -> start(requests.remove(served.key()), snapshot, liveCountAtLookup));
+        Function<RetainedLookup.Snapshot, RetainedSource.Matches> sender =
+                snapshot -> senders.create(served -> start(requests.remove(served.key()), snapshot, liveCountAtLookup));
         if (requests.isEmpty()) {
             return CompletableFuture.completedFuture(sender.apply(RetainedLookup.Snapshot.EMPTY));
         }
-        var lookup = new RetainedLookup(List.copyOf(requests.values()), new CompletableFuture<>());
+        var lookup =
+                new RetainedLookup(List.copyOf(requests.values()), /* resumes= */ false, new CompletableFuture<>());
         // The callback is attached before the RetainedReader gets the lookup. The subscriptions are then in the
         // SubscriptionTable before the reader passes any late retained message for them to the edge loop.
         var matches = lookup.result().thenApplyAsync(sender, loop);
         reader.accept(lookup);
         return matches;
+    }
+
+    /** Continues to send the retained messages of a restored session; see {@link RetainedSource#restored}. */
+    void restored(String client) {
+        senders.restore(client);
+    }
+
+    private CompletableFuture<List<Retained>> searchAgain(Subscription subscription) {
+        var request = new RetainedRequest(subscription, /* replaces= */ false);
+        var lookup = new RetainedLookup(List.of(request), /* resumes= */ true, new CompletableFuture<>());
+        reader.accept(lookup);
+        return lookup.result().thenApply(snapshot -> snapshot.matches().getOrDefault(request, List.of()));
     }
 
     private List<Retained> start(

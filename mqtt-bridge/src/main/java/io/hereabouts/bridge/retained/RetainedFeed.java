@@ -6,7 +6,6 @@ import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,9 +48,8 @@ final class RetainedFeed {
      */
     static final int MAX_WAITING_PAIRS = 50_000;
 
-    private static final Comparator<Retained> BY_POSITION = Comparator.comparing(
-            Retained::position,
-            Comparator.comparingInt(SourcePosition::generation).thenComparingLong(SourcePosition::offset));
+    private static final Comparator<Retained> BY_POSITION =
+            Comparator.comparing(Retained::position, RetainedMessage.SENDING_ORDER);
 
     private record Recent(RetainedRequest request, long until) {}
 
@@ -107,6 +105,11 @@ final class RetainedFeed {
      */
     void search(RetainedLookup lookup, Predicate<Retained> routed, long now) {
         Map<RetainedRequest, List<Retained>> matches = new HashMap<>();
+        if (lookup.resumes()) {
+            lookup.requests().forEach(request -> matches.put(request, matching(request.subscription, now)));
+            lookup.result().complete(new RetainedLookup.Snapshot(matches, published.copy()));
+            return;
+        }
         int total = 0;
         for (RetainedRequest request : lookup.requests()) {
             request.searchNumber = ++searches;

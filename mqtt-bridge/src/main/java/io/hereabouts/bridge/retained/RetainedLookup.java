@@ -10,10 +10,12 @@ import java.util.stream.Stream;
 /**
  * A search for the retained messages of one SUBSCRIBE, which the edge loop passes to the {@link RetainedReader}.
  *
+ * @param resumes true if the subscriptions are already active, and their retained messages were interrupted by a
+ *     disconnect. Such a search has no timeout, and causes no candidates.
  * @param result the matches, for which the SUBSCRIBE waits. If the future is completed before the search, for example
  *     by a timeout, the matches are sent later as {@linkplain RetainedCandidate candidates}.
  */
-record RetainedLookup(List<RetainedRequest> requests, CompletableFuture<Snapshot> result) {
+record RetainedLookup(List<RetainedRequest> requests, boolean resumes, CompletableFuture<Snapshot> result) {
 
     /**
      * The retained messages that matched each request at one moment before the SUBACK.

@@ -3,12 +3,19 @@ package io.hereabouts.bridge.retained;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /** A retained message in the memory of an ordinary edge or a field edge. Immutable. */
 public abstract class RetainedMessage {
+
+    /** The order in which retained messages are sent. It keeps the publishing order within each partition. */
+    static final Comparator<SourcePosition> SENDING_ORDER = Comparator.comparingInt(SourcePosition::generation)
+            .thenComparingLong(SourcePosition::offset)
+            .thenComparingInt(SourcePosition::partition);
 
     /**
      * The reference that is kept while the message waits to be sent to a client. The reference is soft, so that a
@@ -16,6 +23,12 @@ public abstract class RetainedMessage {
      * receives the replacements as live messages.
      */
     private final Reference<RetainedMessage> reference = new SoftReference<>(this);
+
+    /**
+     * Returns the position of the publication in the Kafka topic {@code publications}, or in the journal of a field
+     * edge.
+     */
+    public abstract SourcePosition position();
 
     /** Returns the position of the message's record in Kafka, or in the journal of a field edge. */
     protected abstract RecordRef ref();

@@ -5,6 +5,7 @@ import io.hereabouts.bridge.delivery.DeliveryInterceptor;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
+import io.hereabouts.bridge.publish.KafkaPublicationLookup;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
@@ -88,6 +89,11 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         return writer;
     }
 
+    /** Returns the writer that retains a publication which a crashed edge has left unfinished. Thread-safe. */
+    public KafkaPublicationLookup.Retainer retainer() {
+        return writer;
+    }
+
     /**
      * Starts the thread that follows the Kafka topic {@code retained}.
      *
@@ -100,6 +106,11 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
     @Override
     public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
         return deliveries.lookUp(granted);
+    }
+
+    @Override
+    public void restored(String client) {
+        deliveries.restored(client);
     }
 
     @Override

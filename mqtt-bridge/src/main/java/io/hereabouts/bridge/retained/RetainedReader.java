@@ -172,12 +172,14 @@ final class RetainedReader {
     }
 
     /**
-     * Queues a lookup of retained messages for the reader's thread. If that thread has not completed the lookup within
-     * 3 s, it completes without matches. Thread-safe.
+     * Queues a lookup of retained messages for the reader's thread. If that thread has not completed the lookup of a
+     * SUBSCRIBE within 3 s, the lookup completes without matches. Thread-safe.
      */
     void submit(RetainedLookup lookup) {
-        var unused =
-                lookup.result().completeOnTimeout(RetainedLookup.Snapshot.EMPTY, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
+        if (!lookup.resumes()) {
+            var unused = lookup.result()
+                    .completeOnTimeout(RetainedLookup.Snapshot.EMPTY, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
+        }
         submitted.add(lookup);
         if (idle.getAndSet(false)) {
             reader.consumer().wakeup();

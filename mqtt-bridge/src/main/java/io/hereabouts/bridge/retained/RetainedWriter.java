@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.publish.KafkaPublicationLookup;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeProducer;
@@ -7,6 +8,7 @@ import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.Framing;
 import java.time.InstantSource;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * position there, to the Kafka topic {@code retained}. A write completes when Kafka has acknowledged both records.
  * Thread-safe; never blocks.
  */
-final class RetainedWriter implements Publishing.RetainedSink {
+final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationLookup.Retainer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedWriter.class);
 
@@ -59,23 +61,38 @@ final class RetainedWriter implements Publishing.RetainedSink {
     public CompletableFuture<Void> write(
             @Nullable String user, int qos, String entity, Publication message, boolean isWill) {
         byte[] publication = Framing.encode(message);
-        boolean clears = !message.getPayload().hasRemaining();
-        RetainedKey key = new RetainedKey(message.getTopic(), entity);
-        // The record's timestamp is limited to the present, because Kafka refuses a timestamp from the future, and the
-        // message may come from a field edge with a wrong clock.
-        long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
         return publications.write(user, qos, entity, publication, isWill, (sender, at, done) -> {
             if (at.offset() < 0) {
                 done.completeExceptionally(new InvalidOffsetException("Kafka returned no offset for the publication"));
-                return;
+            } else {
+                send(sender, record(user, entity, message, publication, at), done);
             }
-            sender.send(record(key, at.headers(), time, clears ? null : publication, user), (offset, failure) -> {
-                if (failure == null) {
-                    done.complete(null);
-                } else {
-                    done.completeExceptionally(failure);
-                }
-            });
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> retain(
+            @Nullable String user, String entity, Publication message, SourcePosition at, long appendedAt) {
+        // If two publishers retain a message without an entity, the later record in "retained" wins. This record must
+        // not replace a message that was retained after the crash.
+        Retained current = table.get(new RetainedKey(message.getTopic(), entity));
+        if (current != null
+                && current.ref().appendedAt() >= appendedAt
+                && !current.position().isBefore(at)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        send(publications.qos2Producer(), record(user, entity, message, Framing.encode(message), at), done);
+        return done;
+    }
+
+    private static void send(EdgeProducer sender, ProducerRecord<byte[], byte[]> record, CompletableFuture<Void> done) {
+        sender.send(record, (offset, failure) -> {
+            if (failure == null) {
+                done.complete(null);
+            } else {
+                done.completeExceptionally(failure);
+            }
         });
     }
 
@@ -96,6 +113,15 @@ final class RetainedWriter implements Publishing.RetainedSink {
                         failure.toString());
             }
         });
+    }
+
+    private ProducerRecord<byte[], byte[]> record(
+            @Nullable String user, String entity, Publication message, byte[] framed, SourcePosition at) {
+        // The record's timestamp is limited to the present, because Kafka refuses a timestamp from the future, and the
+        // message may come from a field edge with a wrong clock.
+        long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
+        boolean clears = !message.getPayload().hasRemaining();
+        return record(new RetainedKey(message.getTopic(), entity), at.headers(), time, clears ? null : framed, user);
     }
 
     private ProducerRecord<byte[], byte[]> record(

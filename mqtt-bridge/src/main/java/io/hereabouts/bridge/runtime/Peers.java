@@ -29,6 +29,7 @@ public final class Peers {
     private final StoredSessions registry;
     private final Map<String, Long> lastCheckpointRound = new HashMap<>();
     private long round;
+    private volatile long kafkaTime;
 
     public Peers(EdgeId self, StoredSessions registry) {
         this.self = self;
@@ -52,6 +53,18 @@ public final class Peers {
     /** Records that a checkpoint of the given edge has just been read, which shows that the edge is alive. */
     public void heard(String edge) {
         lastCheckpointRound.put(edge, round);
+        StoredSessions.Checkpoint checkpoint = registry.checkpoints().get(edge);
+        if (checkpoint != null) {
+            kafkaTime = checkpoint.appendedAt();
+        }
+    }
+
+    /**
+     * Returns the log append time of the checkpoint that was last {@linkplain #heard heard}, in milliseconds since
+     * 1970. This is a recent time by Kafka's clock, whatever the edge's own clock says. Thread-safe.
+     */
+    public long kafkaTime() {
+        return kafkaTime;
     }
 
     /** Counts one round. Called when this edge has read back the checkpoint that ends one of its own rounds. */

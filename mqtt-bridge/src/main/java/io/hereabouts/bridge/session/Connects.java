@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>the edge owns the client id;
  *   <li>Kafka has stored the due wills of the client's earlier connections, so that no such will follows a new message;
+ *   <li>the edge knows which QoS 2 publications of the session are in Kafka, so that none is written twice;
  *   <li>the session is stored without those wills, so that no edge publishes them again after a crash;
  *   <li>the interests of a resumed session are active, so that the client misses no QoS 0 message.
  * </ol>
@@ -180,7 +181,8 @@ final class Connects {
             next.lost += endUnlessResumable(own, own.session, connection);
         }
         sessions.lifecycle.wills.publishIfDue(own.client, clock.millis());
-        if (sessions.lifecycle.wills.isPublishing(own.client)) {
+        if (sessions.lifecycle.wills.isPublishing(own.client)
+                || (own.session != null && own.session.received.isInDoubt())) {
             return;
         }
         sessions.lifecycle.attach(own, connection);

@@ -35,6 +35,13 @@ final class HandOver {
     /** The longest time that the new edge waits for the last cursor of an old edge that is still alive. */
     static final long RELEASE_TIMEOUT_MILLIS = 5_000;
 
+    /**
+     * The time that is added to {@link #RELEASE_TIMEOUT_MILLIS} if the old edge may still be writing a QoS 2
+     * publication of the client, for example while Kafka elects a new leader. The new edge would not find that
+     * publication yet, and would write it a second time.
+     */
+    private static final long WRITE_TIMEOUT_MILLIS = 60_000;
+
     private final Peers peers;
     private final String run;
     private final InstantSource clock;
@@ -190,7 +197,7 @@ final class HandOver {
 
     private void acquire(OwnClaim own) {
         StoredClaim before = peers.registry().lastWithCursor(own.client, own.id).orElse(null);
-        if (before != null && isReleasing(before) && clock.millis() < acquiring.getOrDefault(own.client, 0L)) {
+        if (before != null && isReleasing(before) && clock.millis() < releaseDeadline(own, before)) {
             return;
         }
         acquiring.remove(own.client);
@@ -207,6 +214,13 @@ final class HandOver {
         }
         lifecycle.held.release(own.client);
         writer.changed(own);
+    }
+
+    private long releaseDeadline(OwnClaim own, StoredClaim before) {
+        boolean mayBeWriting = !own.claim.getCleanStart()
+                && before.cursor().getReceived().stream()
+                        .anyMatch(publish -> !publish.getKey().isEmpty());
+        return acquiring.getOrDefault(own.client, 0L) + (mayBeWriting ? WRITE_TIMEOUT_MILLIS : 0);
     }
 
     private boolean isReleasing(StoredClaim before) {

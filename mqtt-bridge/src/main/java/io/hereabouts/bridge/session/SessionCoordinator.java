@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
+import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.ClientAttributes.Abort;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -60,6 +61,8 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
     private final EdgeMetrics metrics;
     private final ClientAttributes table;
     private final DeliveryDispatcher deliveries;
+    private final Executor loop;
+    private final PublicationLookup lookup;
     private final Connects connects;
     private final Adoption adoption;
     private long rounds;
@@ -79,6 +82,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
             DeliveryDispatcher deliveries,
             SharedSubscriptions shared,
             Wills.Publisher willPublisher,
+            PublicationLookup lookup,
             List<SessionListener> listeners,
             SessionLog log,
             BooleanSupplier kafkaDown) {
@@ -89,9 +93,11 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         this.metrics = metrics;
         this.table = table;
         this.deliveries = deliveries;
+        this.loop = loop;
+        this.lookup = lookup;
         this.writer = new SessionWriter(peers, run, loop, clock, log, encoder, deliveries, shared, this);
         this.lifecycle = new SessionLifecycle(
-                peers, loop, clock, metrics, table, subscriptions, deliveries, listeners, wills, writer);
+                peers, loop, clock, metrics, table, subscriptions, deliveries, listeners, wills, lookup, writer);
         this.handOver = new HandOver(peers, run, clock, metrics, claims, lifecycle, writer);
         this.connects = new Connects(
                 this,
@@ -152,9 +158,29 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         endIfAborted(client);
         handOver.advance(client);
         endIfAborted(client);
+        lookUpPublications(claims.get(client));
         connects.advance(client);
         if (connects.of(client).isEmpty()) {
             handOver.dropIfUnused(client);
+        }
+    }
+
+    /**
+     * Looks up the QoS 2 publications of an offline session that are in doubt. The lookup does not wait for the client
+     * to return, because Kafka may have deleted the publications by then.
+     */
+    private void lookUpPublications(@Nullable OwnClaim own) {
+        if (own != null && own.session != null && own.state() == SessionState.OFFLINE) {
+            own.session.received.lookUp(
+                    publish -> lookup.isStored(
+                            table.userOf(own.client),
+                            publish.getKey(),
+                            publish.getPublicationId(),
+                            publish.getNotBefore()),
+                    () -> loop.execute(() -> {
+                        writer.changed(own);
+                        advance(own.client);
+                    }));
         }
     }
 

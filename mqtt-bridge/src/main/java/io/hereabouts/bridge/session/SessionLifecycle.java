@@ -6,8 +6,10 @@ import io.hereabouts.bridge.delivery.Outbox;
 import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
+import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionListener;
@@ -22,6 +24,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.ReceivedPublish;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
@@ -39,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,6 +72,7 @@ final class SessionLifecycle {
     private final Subscriptions subscriptions;
     private final DeliveryDispatcher deliveries;
     private final List<SessionListener> listeners;
+    private final PublicationLookup lookup;
     private final SessionWriter writer;
 
     /** The log of revoked sessions. Its rate limit is its own, so that a flood of denials cannot hide a loss. */
@@ -83,6 +88,7 @@ final class SessionLifecycle {
             DeliveryDispatcher deliveries,
             List<SessionListener> listeners,
             Wills wills,
+            PublicationLookup lookup,
             SessionWriter writer) {
         this.peers = peers;
         this.loop = loop;
@@ -93,6 +99,7 @@ final class SessionLifecycle {
         this.deliveries = deliveries;
         this.listeners = listeners;
         this.wills = wills;
+        this.lookup = lookup;
         this.writer = writer;
         this.audit = new Audit(clock);
         this.held = new HeldInterests(peers, clock, subscriptions);
@@ -115,7 +122,7 @@ final class SessionLifecycle {
 
     private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
         Executor whenStored = task -> loop.execute(() -> writer.whenStored(own, task));
-        Session session = new Session(outbox, new ReceivedPublishes(received, whenStored), aclDigest);
+        Session session = new Session(outbox, new ReceivedPublishes(received, whenStored, peers::kafkaTime), aclDigest);
         own.session = session;
         directory.opened(own.client, own.claim.getUser());
         return session;
@@ -139,7 +146,13 @@ final class SessionLifecycle {
             table.locations().put(own.client, LastLocation.of(location), now);
         }
         for (ClientWill will : ClientWill.decode(stored)) {
-            wills.restore(own.client, will, disconnectedAt, resumes ? cursor.getExpiryInterval() : 0, now);
+            wills.restore(
+                    own.client,
+                    will,
+                    wasPublished(will, stored, cursor),
+                    disconnectedAt,
+                    resumes ? cursor.getExpiryInterval() : 0,
+                    now);
         }
         if (outbox != null && resumes) {
             identify(own, stored.admission());
@@ -156,6 +169,24 @@ final class SessionLifecycle {
             table.locations().put(own.client, null, now);
             Optional.ofNullable(outbox).ifPresent(deliveries::end);
         }
+    }
+
+    /**
+     * Finds out whether a crashed edge has published a will of QoS 2 that it had not deleted yet. An edge stores the
+     * end of the connection before it publishes the will, and deletes the will with its next commit.
+     *
+     * @return completes on the edge loop
+     */
+    private CompletableFuture<Boolean> wasPublished(ClientWill will, StoredClaim stored, SessionCursor cursor) {
+        StoredSessions.Checkpoint last = peers.registry().checkpoints().get(stored.edge());
+        if (will.publication().getQos() < 2
+                || cursor.getDisconnectedAt() == null
+                || cursor.getReleased()
+                || last == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return lookup.isStored(will.user(), will.key(), will.publication().getPublicationId(), last.appendedAt())
+                .thenApplyAsync(isStored -> isStored, loop);
     }
 
     /**
@@ -279,8 +310,13 @@ final class SessionLifecycle {
         subscriptions.abortAllOf(own.client);
         session.outbox.disconnected();
         listeners.forEach(listener -> listener.offline(own.client));
+        CompletableFuture<?> writes = session.received.writesEnded();
         if (!session.isPersistent()) {
             end(own);
+        } else if (!writes.isDone()) {
+            // No PUBREL will cause the results of these writes to be stored. A crash on a later day would put them in
+            // doubt, although Kafka may have deleted the publications by then.
+            EdgeLoop.watch(writes.thenRunAsync(() -> writer.changed(own), loop));
         }
         writer.changed(own);
     }

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -55,6 +56,7 @@ public final class SessionService {
             DeliveryDispatcher deliveries,
             SharedSubscriptions shared,
             Wills.Publisher willPublisher,
+            PublicationLookup lookup,
             List<SessionListener> listeners,
             BooleanSupplier kafkaDown) {
         this.lifecycle = lifecycle;
@@ -72,6 +74,7 @@ public final class SessionService {
                 deliveries,
                 shared,
                 willPublisher,
+                lookup,
                 listeners,
                 topic.openWriter(),
                 kafkaDown);

@@ -1,10 +1,15 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.bridge.runtime.SessionListener;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Finds and sends the retained messages for new subscriptions. Called on the edge loop. */
-public interface RetainedSource {
+public interface RetainedSource extends SessionListener {
+
+    /** Continues to send the retained messages that a restored session has not received yet. */
+    @Override
+    void restored(String client);
 
     /**
      * Finds the retained messages for the granted subscriptions of one SUBSCRIBE. Must be called before these

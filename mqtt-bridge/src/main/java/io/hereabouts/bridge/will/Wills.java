@@ -61,6 +61,8 @@ public final class Wills {
     /** The memory limit for the wills of all clients together. */
     private static final long MAX_BYTES = 64L << 20;
 
+    private static final CompletableFuture<Boolean> NOT_PUBLISHED = CompletableFuture.completedFuture(false);
+
     private enum State {
         /** The will's connection is open. */
         CONNECTED,
@@ -83,6 +85,7 @@ public final class Wills {
         ClientWill will;
         State state = State.CONNECTED;
         long due;
+        CompletableFuture<Boolean> wasPublished = NOT_PUBLISHED;
 
         Entry(String client, ClientWill will) {
             this.client = client;
@@ -150,9 +153,21 @@ public final class Wills {
         find(client, State.CONNECTED).forEach(entry -> schedule(entry, now, sessionExpirySeconds, now));
     }
 
-    /** Schedules a will from a stored session whose connection was lost at {@code lostAt}. */
-    public void restore(String client, ClientWill will, long lostAt, long sessionExpirySeconds, long now) {
-        schedule(add(client, will), lostAt, sessionExpirySeconds, now);
+    /**
+     * Schedules a will from a stored session whose connection was lost at {@code lostAt}.
+     *
+     * @param wasPublished completes on the edge loop with whether the previous edge has already published the will
+     */
+    public void restore(
+            String client,
+            ClientWill will,
+            CompletableFuture<Boolean> wasPublished,
+            long lostAt,
+            long sessionExpirySeconds,
+            long now) {
+        Entry entry = add(client, will);
+        entry.wasPublished = wasPublished;
+        schedule(entry, lostAt, sessionExpirySeconds, now);
     }
 
     /** Returns when a will is due if its connection was lost at {@code lostAt}. */
@@ -252,7 +267,9 @@ public final class Wills {
 
     private void publish(Entry entry) {
         setState(entry, State.PUBLISHING);
-        EdgeLoop.watch(publisher.publish(entry.will).thenRun(() -> {
+        CompletableFuture<Void> published = entry.wasPublished.thenCompose(
+                isInKafka -> isInKafka ? CompletableFuture.completedFuture(null) : publisher.publish(entry.will));
+        EdgeLoop.watch(published.thenRun(() -> {
             remove(entry);
             owner.willPublished(entry.client);
         }));

@@ -15,6 +15,7 @@ import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.UndecodableException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -69,6 +71,39 @@ public final class OutboxFixture {
             open(client).connected(link, null, now);
         }
         return link;
+    }
+
+    /** Connects a client that has a persistent session. Each write of the session adds its task to the queue. */
+    public RecordingLink reconnect(String client, Queue<Runnable> writes) {
+        RecordingLink link = new RecordingLink(100);
+        Objects.requireNonNull(outboxes.of(client))
+                .connected(
+                        link,
+                        task -> writes.add(() -> {
+                            task.run();
+                            outboxes.flush();
+                        }),
+                        now);
+        return link;
+    }
+
+    /** Encodes the client's outbox as a commit of its session would. */
+    public StoredOutbox store(String client) {
+        Outbox outbox = Objects.requireNonNull(outboxes.of(client));
+        return StoredOutbox.of(outbox, new LogPosition(EDGE, 0, new Watermarks()), outbox.isLagging(), log);
+    }
+
+    /** Replaces the client's outbox by a stored one that has caught up, as after a crash with a later checkpoint. */
+    public void restore(String client, StoredOutbox stored) throws UndecodableException {
+        var unused = outboxes.remove(Objects.requireNonNull(outboxes.of(client)));
+        Outbox outbox = stored.restore(client, new LogPosition(EDGE, 1, new Watermarks()), outboxes);
+        outbox.progress.catchingUp = false;
+        outboxes.add(outbox);
+    }
+
+    /** Sets the clock, in milliseconds since 1970. */
+    public void setTime(long millis) {
+        now = millis;
     }
 
     /** Reports the client's PUBACK for a packet. */

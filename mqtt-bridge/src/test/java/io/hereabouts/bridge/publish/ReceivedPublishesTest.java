@@ -21,7 +21,7 @@ class ReceivedPublishesTest {
     void shouldStoreThePacketIdBeforeTheWriteAndItsRemovalBeforeThePubcomp() {
         CompletableFuture<Void> pubrec = accept(received, 1, "a");
         assertThat(written).isEmpty();
-        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", false));
+        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", false, "key", 7L));
         assertThat(received.duplicate(1)).containsSame(pubrec);
 
         store();
@@ -32,7 +32,7 @@ class ReceivedPublishesTest {
         kafka.complete(null);
         assertThat(pubrec).isCompleted();
         assertThat(received.isSettled()).isTrue();
-        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", true));
+        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", true, "", 0L));
 
         CompletableFuture<Void> pubcomp = received.release(1);
         assertThat(received.toList()).isEmpty();
@@ -45,7 +45,7 @@ class ReceivedPublishesTest {
     /** Otherwise, after a crash, the next PUBLISH with that packet id would be mistaken for a duplicate. */
     @Test
     void shouldNotAnswerAResentPubrelBeforeTheRemovalIsStored() {
-        ReceivedPublishes restored = persistent(List.of(new ReceivedPublish(1, "a", true)));
+        ReceivedPublishes restored = persistent(List.of(new ReceivedPublish(1, "a", true, "", 0L)));
         assertThat(restored.release(2)).isCompleted();
         assertThat(restored.release(1)).isNotDone();
 
@@ -58,8 +58,8 @@ class ReceivedPublishesTest {
 
     @Test
     void shouldWriteAgainUnderTheSameIdOnlyWhatIsNotKnownToBeWritten() {
-        ReceivedPublishes restored =
-                persistent(List.of(new ReceivedPublish(1, "a", true), new ReceivedPublish(2, "b", false)));
+        ReceivedPublishes restored = persistent(
+                List.of(new ReceivedPublish(1, "a", true, "", 0L), new ReceivedPublish(2, "b", false, "key", 7L)));
         assertThat(restored.duplicate(1).orElseThrow()).isCompleted();
         assertThat(restored.duplicate(2)).isEmpty();
 
@@ -70,6 +70,33 @@ class ReceivedPublishesTest {
         assertThat(written).containsExactly("b");
         assertThat(failing).isCompletedExceptionally();
         assertThat(restored.duplicate(2)).isEmpty();
+        assertThat(restored.isInDoubt()).as("after a failed write").isTrue();
+    }
+
+    @Test
+    void shouldLookUpEachPublicationInDoubtOnceAndStoreTheResult() {
+        ReceivedPublishes restored = persistent(List.of(
+                new ReceivedPublish(1, "acknowledged", true, "", 0L),
+                new ReceivedPublish(2, "found", false, "key", 7L),
+                new ReceivedPublish(3, "missing", false, "key", 7L)));
+        List<String> searched = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            restored.lookUp(
+                    publish -> {
+                        searched.add(publish.getPublicationId());
+                        return kafka.thenApply(
+                                read -> publish.getPublicationId().equals("found"));
+                    },
+                    () -> {});
+        }
+        assertThat(restored.isInDoubt()).isTrue();
+
+        kafka.complete(null);
+
+        assertThat(searched).containsExactly("found", "missing");
+        assertThat(restored.duplicate(2).orElseThrow()).isCompleted();
+        assertThat(restored.duplicate(3)).isEmpty();
+        assertThat(persistent(restored.toList()).isInDoubt()).isFalse();
     }
 
     @Test
@@ -82,7 +109,7 @@ class ReceivedPublishesTest {
 
     @Test
     void shouldNeitherWriteNorReleaseOnceTheSessionIsMoving() {
-        ReceivedPublishes moving = persistent(List.of(new ReceivedPublish(1, "a", true)));
+        ReceivedPublishes moving = persistent(List.of(new ReceivedPublish(1, "a", true, "", 0L)));
         CompletableFuture<Void> pubcomp = moving.release(1);
         CompletableFuture<Void> pubrec = accept(moving, 2, "b");
 
@@ -94,13 +121,13 @@ class ReceivedPublishesTest {
     }
 
     private ReceivedPublishes persistent(List<ReceivedPublish> stored) {
-        ReceivedPublishes publishes = new ReceivedPublishes(stored, storing::add);
+        ReceivedPublishes publishes = new ReceivedPublishes(stored, storing::add, () -> 7);
         publishes.persistent(true);
         return publishes;
     }
 
     private CompletableFuture<Void> accept(ReceivedPublishes by, int packetId, String freshId) {
-        return by.accept(packetId, freshId, id -> {
+        return by.accept(packetId, "key", freshId, id -> {
             written.add(id);
             return kafka;
         });

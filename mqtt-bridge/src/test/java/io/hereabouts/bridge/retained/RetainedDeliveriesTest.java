@@ -24,6 +24,7 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -37,10 +38,12 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RetainedDeliveriesTest {
 
@@ -319,6 +322,100 @@ class RetainedDeliveriesTest {
                         .mapToObj(number -> "id-" + number)
                         .toList());
         assertThat(edge.outboxes().bufferedBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSendTheRestOfASnapshotAfterAReconnect(boolean isRestored) throws Exception {
+        edge.connect("slow");
+        RecordingLink first = edge.reconnect("slow", loop);
+        snapshot = numbered(0, 1_200);
+        var unused = serve(subscription("slow", HERE, 0, 0)).send();
+        while (first.publishes().isEmpty()) {
+            loop.remove().run();
+        }
+
+        // While the client is away, message 700 is replaced by 1,200. Message 1,201 is retained after its return.
+        snapshot = new ArrayList<>(numbered(0, 1_201));
+        snapshot.remove(700);
+        snapshot.add(Retained.of(
+                new RetainedKey("a", "new"),
+                version(1_201),
+                ScriptedLog.record(
+                        new TopicPartition("retained", 0),
+                        0,
+                        7_000,
+                        new byte[0],
+                        kept("a", "new", 1_201).framed())));
+        edge.setTime(6_000);
+        if (isRestored) {
+            edge.restore("slow", edge.store("slow"));
+            deliveries.restored("slow");
+            runLoop();
+        }
+        RecordingLink second = edge.reconnect("slow", loop);
+        offerLive(1_201, 0);
+        runLoop();
+
+        assertThat(ids(first)).isEqualTo(idsOf(LongStream.range(0, 500)));
+        assertThat(ids(second))
+                .isEqualTo(idsOf(LongStream.rangeClosed(500, 1_201).filter(number -> number != 700)));
+        assertThat(edge.store("slow").queue().getPlaceholders()).isEmpty();
+        assertThat(edge.outboxes().bufferedBytes()).isZero();
+    }
+
+    @Test
+    void shouldNotSendARetainedMessageAfterARestoreIfItsLiveMessageIsQueued() throws Exception {
+        edge.connect("slow");
+        snapshot = numbered(0, 3);
+        serve(subscription("slow", HERE, 1, 0));
+        snapshot = numbered(1, 4);
+
+        edge.restore("slow", edge.store("slow"));
+        deliveries.restored("slow");
+        RecordingLink back = edge.reconnect("slow", loop);
+        offerLive(3, 1);
+        runLoop();
+
+        assertThat(ids(back)).containsExactly("id-1", "id-2", "id-3");
+    }
+
+    @Test
+    void shouldStoreTheProgressOfASnapshotBeforeSendingAtQos0() {
+        edge.connect("slow");
+        Queue<Runnable> writes = new ArrayDeque<>();
+        RecordingLink persistent = edge.reconnect("slow", writes);
+        snapshot = numbered(0, 3);
+
+        var unused = serve(subscription("slow", HERE, 0, 0)).send();
+        runLoop();
+
+        assertThat(persistent.publishes()).isEmpty();
+        assertThat(edge.store("slow").queue().getPlaceholders()).isEmpty();
+        writes.remove().run();
+        assertThat(persistent.publishes()).hasSize(3);
+    }
+
+    @Test
+    void shouldNotStoreTheSnapshotOfASubscriptionThatHasChanged() {
+        edge.connect("slow");
+        snapshot = numbered(0, 3);
+        serve(subscription("slow", HERE, 1, 0));
+        assertThat(edge.store("slow").queue().getPlaceholders()).hasSize(1);
+
+        subscriptions.put(subscription("slow", THERE, 1, 2));
+
+        assertThat(edge.store("slow").queue().getPlaceholders()).isEmpty();
+    }
+
+    private static List<Retained> numbered(long from, long end) {
+        return LongStream.range(from, end)
+                .mapToObj(number -> kept("a", "e" + number, number))
+                .toList();
+    }
+
+    private static List<String> idsOf(LongStream numbers) {
+        return numbers.mapToObj(number -> "id-" + number).toList();
     }
 
     private void offerLive(long number, int qos) {

@@ -71,13 +71,14 @@ class RetainedFeedTest {
         feed.search(
                 new RetainedLookup(
                         List.of(new RetainedRequest(subscription, false)),
+                        false,
                         CompletableFuture.completedFuture(RetainedLookup.Snapshot.EMPTY)),
                 retained -> false,
                 0);
     }
 
     private List<Long> snapshot(boolean replaces, long routedUpTo) {
-        var lookup = new RetainedLookup(List.of(new RetainedRequest(S, replaces)), new CompletableFuture<>());
+        var lookup = new RetainedLookup(List.of(new RetainedRequest(S, replaces)), false, new CompletableFuture<>());
         feed.search(lookup, retained -> retained.position().offset() <= routedUpTo, 0);
         return lookup.result().join().matches().values().stream()
                 .flatMap(List::stream)

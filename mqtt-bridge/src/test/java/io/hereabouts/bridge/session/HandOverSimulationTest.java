@@ -2,6 +2,7 @@ package io.hereabouts.bridge.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Subscribing;
 import io.hereabouts.bridge.subscription.SubscriptionCodec;
@@ -76,7 +77,7 @@ class HandOverSimulationTest {
         settle();
 
         clients.forEach(this::assertGotEverythingInOrder);
-        assertPublishedOnce(/* butForUnanswered= */ faults != Faults.ORDERLY_STOPS);
+        assertPublishedOnce(/* butForZombies= */ faults == Faults.CRASHES_AND_ZOMBIES);
         assertThat(payloads("will"))
                 .as("wills of clients that came back in time")
                 .isEmpty();
@@ -85,6 +86,63 @@ class HandOverSimulationTest {
                         .count())
                 .isPositive();
         assertNothingIsLeftBehind();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldWriteAQos2PublishOnceWhenItsEdgeCrashesBeforeThePubrec(int nextEdge) {
+        start(1);
+        clients.clear();
+        SimulatedClient client = connectAndSubscribe(new SimulatedClient("c", kafka, random), "topic");
+        client.publish();
+        runUntil(() -> !payloads("up").isEmpty());
+
+        edges.get(0).dead = true;
+        if (nextEdge == 0) {
+            restart(0);
+        }
+        client.connect(edges.get(nextEdge));
+        runUntil(client::isIdle);
+
+        assertThat(payloads("up")).hasSize(1).isEqualTo(client.completed);
+    }
+
+    @Test
+    void shouldWriteAQos2PublishOnceWhenItsClientMovesWhileThePartitionHasNoLeader() {
+        start(1);
+        clients.clear();
+        SimulatedClient client = connectAndSubscribe(new SimulatedClient("c", kafka, random), "topic");
+        edges.get(0).otherWritesStallUntil = kafka.now + 30_000;
+        client.publish();
+        runFor(10_000);
+
+        client.connect(edges.get(1));
+        runFor(25_000);
+        settle();
+
+        assertThat(payloads("up")).hasSize(1).isEqualTo(client.completed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldPublishAWillOfQos2OnceWhenItsEdgeCrashesBeforeDeletingIt(boolean isWritten) {
+        start(1);
+        clients.clear();
+        var will = new ClientWill(
+                "entity/0", TestPublications.publication("will", "id", 2, "").build(), 0, 0, null);
+        SimulatedClient client = connectAndSubscribe(
+                new SimulatedClient("c", kafka, random, () -> SimulatedClient.request("c", false, 3_600, will)),
+                "topic");
+        edges.get(0).otherWritesStallUntil = isWritten ? 0 : Long.MAX_VALUE;
+        Objects.requireNonNull(client.connection).close();
+        long closedAt = kafka.now;
+        runUntil(() -> !payloads("will").isEmpty() || kafka.now > closedAt + 5_000);
+        assertThat(payloads("will")).hasSize(isWritten ? 1 : 0);
+
+        edges.get(0).dead = true;
+        runFor(60_000);
+
+        assertThat(payloads("will")).hasSize(1);
     }
 
     @Test
@@ -420,7 +478,7 @@ class HandOverSimulationTest {
         assertThat(missing).as("lost for %s", client.id).isEmpty();
     }
 
-    private void assertPublishedOnce(boolean butForUnanswered) {
+    private void assertPublishedOnce(boolean butForZombies) {
         assertThat(payloads("up"))
                 .containsAll(clients.stream()
                         .flatMap(client -> client.completed.stream())
@@ -432,7 +490,7 @@ class HandOverSimulationTest {
                 .distinct()
                 .map(each -> each.get(0))
                 .toList();
-        assertThat(butForUnanswered ? distinct : payloads("up")).doesNotHaveDuplicates();
+        assertThat(butForZombies ? distinct : payloads("up")).doesNotHaveDuplicates();
     }
 
     private void assertNothingIsLeftBehind() {

@@ -259,7 +259,10 @@ final class SimulatedClient {
             toEdge(() -> answer(
                     session.duplicate(packetId)
                             .orElseGet(() -> session.accept(
-                                    packetId, freshId, publicationId -> edge.write("up", 2, publicationId, payload))),
+                                    packetId,
+                                    "key",
+                                    freshId,
+                                    publicationId -> edge.write("up", 2, publicationId, payload))),
                     () -> {
                         releasing.add(packetId);
                         publish(packetId);

@@ -59,6 +59,9 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
     boolean dead;
     long pausedUntil;
 
+    /** The time until which only the writes to {@code sessions} reach Kafka. */
+    long otherWritesStallUntil;
+
     private final SimulatedKafka kafka;
     private final Random random;
     private final DeliveryDispatcher dispatcher;
@@ -119,6 +122,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
                         1,
                         will.publication().getPublicationId(),
                         will.publication().getPublisher()),
+                (user, key, publicationId, notBefore) -> isStored(publicationId),
                 List.of(),
                 entries -> entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry))),
                 () -> false);
@@ -135,7 +139,11 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
     void step() {
         switch (random.nextInt(6)) {
             case 0 -> runSome(sessionWrites);
-            case 1 -> runSome(otherWrites);
+            case 1 -> {
+                if (kafka.now >= otherWritesStallUntil) {
+                    runSome(otherWrites);
+                }
+            }
             case 2 -> {
                 runSome(reads);
                 cuts.removeIf(BooleanSupplier::getAsBoolean);
@@ -222,6 +230,13 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
             loop.add(() -> written.complete(null));
         });
         return written;
+    }
+
+    private CompletableFuture<Boolean> isStored(String publicationId) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        reads.add(() -> result.complete(kafka.publications.get(0).stream()
+                .anyMatch(each -> each.getPublicationId().equals(publicationId))));
+        return result;
     }
 
     @Override

@@ -163,9 +163,15 @@ class WillsTest implements Wills.Owner {
 
     @Test
     void shouldCountTheDelayOfARestoredWillFromTheLossOfItsConnection() {
-        wills.restore("overdue", will("overdue", 5), 0, FOREVER, 10_000);
-        wills.restore("waiting", will("waiting", 30), 0, FOREVER, 10_000);
-        wills.restore("ahead", will("of a clock that is ahead", 0), 11_000, FOREVER, 10_000);
+        wills.restore("overdue", will("overdue", 5), CompletableFuture.completedFuture(false), 0, FOREVER, 10_000);
+        wills.restore("waiting", will("waiting", 30), CompletableFuture.completedFuture(false), 0, FOREVER, 10_000);
+        wills.restore(
+                "ahead",
+                will("of a clock that is ahead", 0),
+                CompletableFuture.completedFuture(false),
+                11_000,
+                FOREVER,
+                10_000);
         assertThat(published).hasSize(2);
 
         wills.tick(30_000);

@@ -136,7 +136,8 @@ class StoredSessionsTest {
 
     private void cursor(String id, Map<String, Long> needs) {
         ByteBuffer none = ByteBuffer.allocate(0);
-        StoredQueue queue = new StoredQueue("e", 0L, List.of(), true, List.of(), none, 0L, 0, none, needs, 0L, false);
+        StoredQueue queue =
+                new StoredQueue("e", 0L, List.of(), true, List.of(), none, 0L, 0, none, needs, 0L, false, List.of());
         write(
                 id,
                 SessionKey.CURSOR,

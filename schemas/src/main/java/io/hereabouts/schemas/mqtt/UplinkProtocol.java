@@ -46,7 +46,12 @@ public final class UplinkProtocol {
      */
     public static String publicationId(RelayedPublication relayed, Publication publication) {
         String id = publication.getPublicationId();
-        return isFromUplink(relayed) ? id : Sha256.shortHex("relayed:" + id);
+        return isFromUplink(relayed) ? id : publicId(id);
+    }
+
+    /** Returns the {@linkplain #publicationId public id} for the secret id that a field edge gives a publication. */
+    public static String publicId(String secretId) {
+        return Sha256.shortHex("relayed:" + secretId);
     }
 
     /**

@@ -24,8 +24,10 @@ import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.Slice;
+import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.avro.UnsentRetained;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.avro.Will;
 import java.nio.ByteBuffer;
@@ -99,7 +101,7 @@ final class Records {
                         r.nextBoolean() ? null : number(r),
                         text(r),
                         r.nextBoolean(),
-                        list(r, () -> new ReceivedPublish(integer(r), text(r), r.nextBoolean())),
+                        list(r, () -> new ReceivedPublish(integer(r), text(r), r.nextBoolean(), text(r), number(r))),
                         null,
                         r.nextBoolean() ? null : queue(r),
                         null);
@@ -137,7 +139,15 @@ final class Records {
                 bytes(r),
                 Map.of(text(r), number(r)),
                 number(r),
-                r.nextBoolean());
+                r.nextBoolean(),
+                list(
+                        r,
+                        () -> new StoredPlaceholder(
+                                number(r),
+                                list(
+                                        r,
+                                        () -> new UnsentRetained(
+                                                text(r), integer(r), integer(r), number(r), numbers(r))))));
     }
 
     private static CopyKind copyKind(SplittableRandom r) {

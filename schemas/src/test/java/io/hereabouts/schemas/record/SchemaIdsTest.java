@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.ReceivedPublish;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredQueue;
 import java.io.ByteArrayOutputStream;
@@ -74,7 +75,8 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_030, -1_551_607_692_452_557_631L),
                         Map.entry(1_000_000_031, 597_204_641_499_956_010L),
                         Map.entry(1_000_000_032, -8_889_033_469_111_843_542L),
-                        Map.entry(1_000_000_033, 3_901_467_124_892_081_068L)));
+                        Map.entry(1_000_000_033, 3_901_467_124_892_081_068L),
+                        Map.entry(1_000_000_034, -3_857_753_790_959_829_670L)));
     }
 
     @Test
@@ -86,6 +88,15 @@ class SchemaIdsTest {
                 .returns(7L, StoredQueue::getOffset)
                 .returns(0L, StoredQueue::getLost)
                 .returns(false, StoredQueue::getUpgradesQos);
+    }
+
+    @Test
+    void shouldReadTheSessionCursorOfVersion2() throws Exception {
+        // These bytes are a cursor with a QoS 2 PUBLISH that has the packet id 1 and the publication id "a".
+        byte[] framed = HexFormat.of().parseHex("003b9aca1b" + "78000000" + "020202610100" + "000000");
+
+        assertThat(Framing.decode(framed, SessionCursor.class).getReceived())
+                .containsExactly(new ReceivedPublish(1, "a", true, "", 0L));
     }
 
     @Test

@@ -140,6 +140,19 @@ public final class RawMqtt implements Closeable {
         return bytes.toByteArray();
     }
 
+    /** Connects without Clean Start and with a Session Expiry Interval of an hour, and waits for the CONNACK. */
+    public static RawMqtt withSession(int port, String clientId) throws IOException {
+        RawMqtt client = new RawMqtt(port, "127.0.0.1");
+        byte[] sessionExpiry = {0x11, 0, 0, 0x0E, 0x10};
+        client.connect(clientId.getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry, false);
+        int reason = client.reason();
+        if (reason != 0) {
+            client.close();
+            throw new IOException("The CONNECT of " + clientId + " has failed with reason code " + reason);
+        }
+        return client;
+    }
+
     /**
      * Connects with a persistent session, publishes at QoS 2 with packet id 1, and closes the socket without a PUBREL.
      * Returns the reason code of the PUBREC.

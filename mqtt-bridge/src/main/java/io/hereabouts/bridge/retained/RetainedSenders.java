@@ -1,0 +1,251 @@
+package io.hereabouts.bridge.retained;
+
+import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.delivery.Placeholder;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.subscription.RetainedSource;
+import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.schemas.avro.StoredPlaceholder;
+import io.hereabouts.schemas.avro.UnsentRetained;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the retained messages for each SUBSCRIBE, ahead of the live messages that follow the SUBSCRIBE. Each task on
+ * the edge loop decodes and tests one batch of limited size. The next batch begins when the previous batch has been
+ * sent to the client.
+ *
+ * <p>If the client disconnects, only the progress of each {@link RetainedSnapshot} is kept, and stored with the
+ * session. The edge that the client connects to next searches for the rest. Confined to the edge loop.
+ */
+public final class RetainedSenders {
+
+    /** Finds the retained messages of a subscription again, after its client has reconnected. */
+    public interface Search {
+        /**
+         * Returns the messages that now match the topic filter and the neighborhood, in the order of their positions.
+         * The result may complete on any thread.
+         */
+        CompletableFuture<? extends List<? extends RetainedMessage>> find(Subscription subscription);
+    }
+
+    private static final int BATCH_MESSAGES = 500;
+
+    private final SubscriptionTable subscriptions;
+    private final Outboxes outboxes;
+    private final Executor loop;
+    private final Search search;
+
+    public RetainedSenders(SubscriptionTable subscriptions, Outboxes outboxes, Executor loop, Search search) {
+        this.subscriptions = subscriptions;
+        this.outboxes = outboxes;
+        this.loop = loop;
+        this.search = search;
+    }
+
+    /**
+     * Returns whether retained messages are to be sent for a subscription (MQTT 5.0 §3.3.1.3). Retain Handling 1 asks
+     * for them only if the subscription is new. A replacement counts as new if its constraint has changed, for example
+     * to another neighborhood or geofence under the same name.
+     *
+     * @param replaced the existing subscription with the same key; null if there is none
+     */
+    public static boolean wantsRetained(Subscription subscription, @Nullable Subscription replaced) {
+        boolean isNew = replaced == null || !replaced.constraint().demandsSame(subscription.constraint());
+        int handling = subscription.options().retainHandling();
+        return subscription.isRouted() && !subscription.isShared() && (handling == 0 || (handling == 1 && isNew));
+    }
+
+    /**
+     * Creates the sender for one SUBSCRIBE.
+     *
+     * @param matches returns the messages that match the topic filter and neighborhood of a subscription, in the order
+     *     of their positions
+     */
+    public RetainedSource.Matches create(Function<Subscription, List<? extends RetainedMessage>> matches) {
+        return new Sender(matches);
+    }
+
+    /** Recreates the senders of a session that has just been restored, together with its subscriptions. */
+    public void restore(String client) {
+        List<StoredPlaceholder> placeholders = Placeholder.takeStored(outboxes, client);
+        if (placeholders.isEmpty()) {
+            return;
+        }
+        Map<String, Subscription> byId = new HashMap<>();
+        subscriptions.ofClient(client).forEach(each -> byId.put(RetainedSnapshot.idOf(each), each));
+        for (StoredPlaceholder stored : placeholders) {
+            Sender sender = new Sender(null);
+            for (UnsentRetained unsent : stored.getUnsent()) {
+                Subscription subscription = byId.get(unsent.getSubscription());
+                if (subscription != null) {
+                    sender.snapshots.add(RetainedSnapshot.restore(subscription, unsent));
+                }
+            }
+            sender.placeholder = Placeholder.restore(outboxes, client, stored, sender);
+            sender.awaitHead(sender.placeholder);
+        }
+    }
+
+    /** Returns the active form of the snapshot's subscription, or null if that has ended or demands other messages. */
+    private @Nullable Subscription current(RetainedSnapshot snapshot) {
+        Subscription current = subscriptions.get(snapshot.subscription.key());
+        return current != null && current.constraint().demandsSame(snapshot.subscription.constraint()) ? current : null;
+    }
+
+    private final class Sender implements RetainedSource.Matches, Placeholder.Sender {
+        final Deque<RetainedSnapshot> snapshots = new ArrayDeque<>(1);
+        final CompletableFuture<Void> sent = new CompletableFuture<>();
+
+        /**
+         * Returns the retained messages of a subscription. The field is set to null when sending begins, so that the
+         * sender keeps only soft references to the messages.
+         */
+        @Nullable
+        Function<Subscription, List<? extends RetainedMessage>> matches;
+
+        @Nullable
+        Placeholder placeholder;
+
+        int disconnects;
+
+        Sender(@Nullable Function<Subscription, List<? extends RetainedMessage>> matches) {
+            this.matches = matches;
+        }
+
+        @Override
+        public void served(Subscription subscription) {
+            List<? extends RetainedMessage> messages =
+                    Objects.requireNonNull(matches).apply(subscription);
+            if (messages.isEmpty()) {
+                return;
+            }
+            if (placeholder == null) {
+                placeholder = Placeholder.append(outboxes, subscription.client(), this);
+            }
+            if (placeholder != null
+                    && placeholder.reserve(
+                            messages.size(), subscription.options().qos())) {
+                snapshots.add(RetainedSnapshot.of(subscription, messages));
+                if (placeholder.connectedAt().isEmpty()) {
+                    // A named subscription can change while its client is offline. The list would become outdated.
+                    snapshots.getLast().unload();
+                }
+            }
+        }
+
+        @Override
+        public CompletableFuture<Void> send() {
+            if (matches != null) {
+                matches = null;
+                if (snapshots.isEmpty()) {
+                    finish();
+                } else {
+                    awaitHead(Objects.requireNonNull(placeholder));
+                }
+            }
+            return sent;
+        }
+
+        @Override
+        public List<UnsentRetained> unsent() {
+            return snapshots.stream()
+                    .filter(snapshot -> current(snapshot) != null)
+                    .flatMap(snapshot -> snapshot.toRecord().stream())
+                    .toList();
+        }
+
+        @Override
+        public void disconnected() {
+            disconnects++;
+            snapshots.removeIf(snapshot -> snapshot.toRecord().isEmpty());
+            snapshots.forEach(RetainedSnapshot::unload);
+        }
+
+        void awaitHead(Placeholder place) {
+            place.whenAtHead(() -> loop.execute(() -> proceed(place)));
+        }
+
+        private void proceed(Placeholder place) {
+            RetainedSnapshot first = snapshots.peek();
+            OptionalLong connectedAt = place.connectedAt();
+            if (first == null) {
+                finish();
+            } else if (connectedAt.isEmpty()) {
+                awaitHead(place);
+            } else if (first.isLoaded()) {
+                place.insert(nextBatch(place.batchBytes()));
+                awaitHead(place);
+            } else {
+                load(place, first, connectedAt.getAsLong());
+            }
+        }
+
+        private void load(Placeholder place, RetainedSnapshot first, long connectedAt) {
+            int disconnectsBefore = disconnects;
+            EdgeLoop.watch(search.find(first.subscription)
+                    .thenAcceptAsync(
+                            found -> {
+                                if (disconnects == disconnectsBefore
+                                        && !place.reserve(
+                                                first.load(found, connectedAt),
+                                                first.subscription.options().qos())) {
+                                    snapshots.remove();
+                                }
+                                awaitHead(place);
+                            },
+                            loop));
+        }
+
+        private void finish() {
+            if (placeholder != null) {
+                placeholder.close();
+            }
+            sent.complete(null);
+        }
+
+        private List<Placeholder.Insertion> nextBatch(long maxBytes) {
+            List<Placeholder.Insertion> batch = new ArrayList<>();
+            long bytes = 0;
+            int geofenceCharacters = 0;
+            for (int i = 0;
+                    i < BATCH_MESSAGES
+                            && bytes < maxBytes
+                            && geofenceCharacters < GeofenceCodec.MAX_BYTES
+                            && !snapshots.isEmpty()
+                            && snapshots.element().isLoaded();
+                    i++) {
+                RetainedSnapshot snapshot = snapshots.element();
+                Subscription current = current(snapshot);
+                RetainedMessage retained = snapshot.poll();
+                if (retained == null || current == null) {
+                    snapshots.remove();
+                } else if (retained.mayBeIn(subscriptions.areaOf(current))) {
+                    bytes += retained.ref().size();
+                    geofenceCharacters += retained.geofenceCharacters();
+                    Message message = retained.message();
+                    // A message that is newer than the snapshot is already in the session's queue, except at QoS 0.
+                    outboxes.fanOut()
+                            .retained(current, message)
+                            .filter(recipient -> recipient.qos() == 0 || snapshot.covers(retained))
+                            .ifPresent(recipient ->
+                                    batch.add(new Placeholder.Insertion(recipient, retained.ref(), message)));
+                }
+            }
+            return batch;
+        }
+    }
+}
