@@ -50,8 +50,6 @@ final class ChaosCrowd implements AutoCloseable {
          * True if the publisher lost its connection before the acknowledgement, and therefore had to resend the
          * message. Such a message may arrive twice if the edge was killed.
          */
-        volatile boolean resent;
-
         Message(int qos) {
             this.qos = qos;
         }
@@ -117,13 +115,11 @@ final class ChaosCrowd implements AutoCloseable {
                 .ifPresent(publisher -> {
                     Message message = new Message(1 + messages.size() % 2);
                     String payload = String.valueOf(messages.size());
-                    int lostBefore = publisher.connectionsLost.get();
                     messages.put(recipient.id + " " + payload, message);
                     var unused = publisher
                             .client
                             .publishAsync(recipient.topic(), message.qos, payload)
                             .thenAccept(ack -> {
-                                message.resent = publisher.connectionsLost.get() != lostBefore;
                                 message.accepted = !ack.refused();
                                 message.answered = true;
                             });
@@ -148,10 +144,7 @@ final class ChaosCrowd implements AutoCloseable {
                     count(message -> message.qos == qos && message.accepted),
                     count(message -> message.qos == qos && message.accepted && message.copies.get() > 0));
         }
-        result.invariant(
-                        "crowd: QoS 2, duplicates",
-                        0,
-                        count(message -> message.qos == 2 && !message.resent && message.copies.get() > 1))
+        result.invariant("crowd: QoS 2, duplicates", 0, count(message -> message.qos == 2 && message.copies.get() > 1))
                 .invariant("crowd: messages without an answer", 0, count(message -> !message.answered))
                 .invariant("crowd: messages for another device", 0, misdirected.get())
                 .invariant("crowd: reconnects with Session Present 1", reconnects.get(), sessionsPresent.get());

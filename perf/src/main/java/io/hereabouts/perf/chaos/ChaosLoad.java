@@ -195,18 +195,6 @@ final class ChaosLoad implements AutoCloseable {
         }
     }
 
-    /**
-     * Records in the current fault window which publications a killed edge had not acknowledged. Call it right after
-     * the kill.
-     *
-     * @param itsClients the ids of the clients that were connected to that edge
-     */
-    void edgeKilled(List<String> itsClients) {
-        publishers.stream()
-                .filter(publisher -> itsClients.contains(publisher.name()))
-                .forEach(publisher -> window.unansweredAtKill(publisher.unanswered()));
-    }
-
     /** Starts and returns a new fault window. No message of the previous window may still be in flight. */
     FaultWindow nextWindow() {
         window = new FaultWindow(oracle, next);

@@ -171,7 +171,7 @@ final class ChaosTest {
         counters.scrape(stack.edges());
         progress.line(String.format(Locale.ROOT, "%2d  %s", step.number(), step.description()));
         long then = System.nanoTime();
-        new FaultInjector(stack, roaming, load, presence, counters).inject(step);
+        new FaultInjector(stack, roaming, presence, counters).inject(step);
         double recovery = (awaitRecovery(publishing, "the fault") - then) / 1e9;
         if (step.fault() == Fault.BROKER) {
             String line = String.format(
@@ -249,9 +249,6 @@ final class ChaosTest {
                     .figure(copies(
                             name + ", duplicates, redelivered",
                             totals.duplicates().redelivered()))
-                    .figure(copies(
-                            name + ", duplicates, unanswered at a kill",
-                            totals.duplicates().unanswered()))
                     .figure(copies(
                             name + ", duplicates, accepted twice",
                             totals.duplicates().acceptedTwice()))

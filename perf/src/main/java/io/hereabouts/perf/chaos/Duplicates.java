@@ -8,8 +8,8 @@ import java.util.function.IntPredicate;
  * Counts the copies that a client receives more than once, by QoS and by cause. Thread-safe.
  *
  * <p>The user property {@code publication-id} shows the cause. A duplicate with the same id as the first copy was
- * redelivered, or comes from a QoS 2 PUBLISH that a killed edge had not acknowledged. A duplicate with another id means
- * that the publication was accepted twice, because its publisher resent it after losing the connection.
+ * redelivered. A duplicate with another id means that the publication was accepted twice, because its publisher resent
+ * it after losing the connection.
  */
 final class Duplicates {
 
@@ -32,13 +32,9 @@ final class Duplicates {
         return false;
     }
 
-    /**
-     * Returns the number of duplicates at this QoS that had the same {@code publication-id} as the first copy.
-     *
-     * @param publications selects the publications to count, by their number
-     */
-    synchronized long sameId(int qos, IntPredicate publications) {
-        return sum(sameId, qos, publications);
+    /** Returns the number of duplicates at this QoS that had the same {@code publication-id} as the first copy. */
+    synchronized long sameId(int qos) {
+        return sum(sameId, qos, publication -> true);
     }
 
     /**

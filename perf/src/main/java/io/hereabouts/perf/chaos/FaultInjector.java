@@ -11,7 +11,6 @@ final class FaultInjector {
 
     private final ChaosStack stack;
     private final Roaming roaming;
-    private final ChaosLoad load;
     private final Presence presence;
     private final DropCounters counters;
 
@@ -20,10 +19,9 @@ final class FaultInjector {
      *
      * @param counters updated just before an edge is killed, because the edge's counts are lost with its process
      */
-    FaultInjector(ChaosStack stack, Roaming roaming, ChaosLoad load, Presence presence, DropCounters counters) {
+    FaultInjector(ChaosStack stack, Roaming roaming, Presence presence, DropCounters counters) {
         this.stack = stack;
         this.roaming = roaming;
-        this.load = load;
         this.presence = presence;
         this.counters = counters;
     }
@@ -76,7 +74,6 @@ final class FaultInjector {
         counters.scrape(stack.edges());
         long killed = System.nanoTime();
         stack.process(step.part()).kill();
-        load.edgeKilled(clients);
         if (step.fault() == Fault.DISK) {
             stack.deleteData(step.part());
         }

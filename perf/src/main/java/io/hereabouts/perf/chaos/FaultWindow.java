@@ -38,7 +38,6 @@ final class FaultWindow {
     private final Duplicates duplicates = new Duplicates();
     private final Guarantees guarantees;
     private final Set<Integer> resent = ConcurrentHashMap.newKeySet();
-    private final Set<Integer> unansweredAtKill = ConcurrentHashMap.newKeySet();
     private final int first;
     private final long begin = System.nanoTime();
 
@@ -83,11 +82,6 @@ final class FaultWindow {
     void inDoubt(int publication) {
         resent.add(publication);
         missing.inDoubt(String.valueOf(publication));
-    }
-
-    /** Records that an edge was killed before it had acknowledged these publications. They may be delivered twice. */
-    void unansweredAtKill(Set<Integer> publications) {
-        unansweredAtKill.addAll(publications);
     }
 
     /**
@@ -178,8 +172,7 @@ final class FaultWindow {
                     drops.overcounted(),
                     sums.inDoubt(),
                     new QosTotals.DuplicateCounts(
-                            duplicates.sameId(qos, p -> !unansweredAtKill.contains(p)),
-                            duplicates.sameId(qos, unansweredAtKill::contains),
+                            duplicates.sameId(qos),
                             duplicates.otherId(qos, resent::contains),
                             duplicates.otherId(qos, p -> !resent.contains(p)))));
         }

@@ -151,11 +151,6 @@ final class Publisher implements AutoCloseable {
         }
     }
 
-    /** Returns the numbers of the publications that are still queued or wait for their acknowledgement. */
-    Set<Integer> unanswered() {
-        return Set.copyOf(unanswered);
-    }
-
     /** Returns whether the outcome of every publication has been reported to its fault window. */
     boolean isDone() {
         synchronized (sent) {

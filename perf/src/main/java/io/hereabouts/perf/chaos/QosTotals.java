@@ -32,22 +32,20 @@ record QosTotals(
     /**
      * The numbers of duplicates, by cause.
      *
-     * @param redelivered duplicates with the same {@code publication-id} as the first copy, except the unanswered ones
-     * @param unanswered duplicates with the same id, of a PUBLISH that a killed edge had not acknowledged
+     * @param redelivered duplicates with the same {@code publication-id} as the first copy
      * @param acceptedTwice duplicates with another id, of a publication that was resent after a lost connection
      * @param unexplained duplicates with another id, of a publication that was not resent
      */
-    record DuplicateCounts(long redelivered, long unanswered, long acceptedTwice, long unexplained) {
+    record DuplicateCounts(long redelivered, long acceptedTwice, long unexplained) {
         DuplicateCounts plus(DuplicateCounts other) {
             return new DuplicateCounts(
                     redelivered + other.redelivered,
-                    unanswered + other.unanswered,
                     acceptedTwice + other.acceptedTwice,
                     unexplained + other.unexplained);
         }
 
         long total() {
-            return redelivered + unanswered + acceptedTwice + unexplained;
+            return redelivered + acceptedTwice + unexplained;
         }
     }
 
@@ -56,7 +54,7 @@ record QosTotals(
     }
 
     static QosTotals empty(int qos) {
-        return new QosTotals(qos, 0, 0, 0, new TreeMap<>(), 0, 0, new DuplicateCounts(0, 0, 0, 0));
+        return new QosTotals(qos, 0, 0, 0, new TreeMap<>(), 0, 0, new DuplicateCounts(0, 0, 0));
     }
 
     long totalDropped() {
@@ -139,9 +137,8 @@ record QosTotals(
         if (duplicates.total() > 0) {
             text.append(String.format(
                     Locale.ROOT,
-                    " (%,d redelivered, %,d unanswered at a kill, %,d accepted twice, %,d otherwise)",
+                    " (%,d redelivered, %,d accepted twice, %,d otherwise)",
                     duplicates.redelivered(),
-                    duplicates.unanswered(),
                     duplicates.acceptedTwice(),
                     duplicates.unexplained()));
         }

@@ -8,7 +8,6 @@ import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests delivery accounting with two clients that subscribe to everything, one at QoS 0 and one at QoS 2. */
@@ -65,7 +64,6 @@ class FaultWindowTest {
         publish(2, 2);
         window.accepted(1, false);
         publish(3, 2);
-        window.unansweredAtKill(Set.of(3));
         window.accepted(2, true);
         window.accepted(3, true);
         for (String id : List.of("a", "a", "b")) {
@@ -77,7 +75,7 @@ class FaultWindowTest {
         received(3, 1, 2, "e");
         received(3, 1, 2, "e");
 
-        assertThat(window.close(Map.of(), 0).get(2).duplicates()).isEqualTo(new QosTotals.DuplicateCounts(1, 2, 1, 1));
+        assertThat(window.close(Map.of(), 0).get(2).duplicates()).isEqualTo(new QosTotals.DuplicateCounts(3, 1, 1));
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class QosTotalsTest {
 
-    private static final QosTotals.DuplicateCounts NONE = new QosTotals.DuplicateCounts(0, 0, 0, 0);
+    private static final QosTotals.DuplicateCounts NONE = new QosTotals.DuplicateCounts(0, 0, 0);
 
     @ParameterizedTest
     @EnumSource(Fault.class)
@@ -28,7 +28,7 @@ class QosTotalsTest {
     @ParameterizedTest
     @EnumSource(Fault.class)
     void shouldNeverExcuseARedeliveryAtQos0Or2(Fault fault) {
-        QosTotals.DuplicateCounts redelivered = new QosTotals.DuplicateCounts(1, 0, 0, 0);
+        QosTotals.DuplicateCounts redelivered = new QosTotals.DuplicateCounts(1, 0, 0);
 
         assertThat(totals(0, 10, redelivered).violations(fault, 7)).hasSize(1);
         assertThat(totals(2, 10, redelivered).violations(fault, 7)).hasSize(1);
@@ -37,21 +37,15 @@ class QosTotalsTest {
     @ParameterizedTest
     @EnumSource(names = {"EDGE", "DISK"})
     void shouldBoundRedeliveriesAtQos1AfterAKill(Fault fault) {
-        QosTotals.DuplicateCounts redelivered = new QosTotals.DuplicateCounts(7, 0, 0, 0);
+        QosTotals.DuplicateCounts redelivered = new QosTotals.DuplicateCounts(7, 0, 0);
 
         assertThat(totals(1, 10, redelivered).violations(fault, 7)).isEmpty();
         assertThat(totals(1, 10, redelivered).violations(fault, 6)).hasSize(1);
     }
 
     @Test
-    void shouldExcuseAPublishThatAKilledEdgeHadNotAnswered() {
-        assertThat(totals(2, 10, new QosTotals.DuplicateCounts(0, 7, 0, 0)).violations(Fault.EDGE, 0))
-                .isEmpty();
-    }
-
-    @Test
     void shouldNeverExcuseAnotherIdAtQos2() {
-        QosTotals.DuplicateCounts acceptedTwice = new QosTotals.DuplicateCounts(0, 0, 7, 0);
+        QosTotals.DuplicateCounts acceptedTwice = new QosTotals.DuplicateCounts(0, 7, 0);
 
         assertThat(totals(2, 10, acceptedTwice).violations(Fault.EDGE, 7)).hasSize(1);
         assertThat(totals(2, 10, acceptedTwice).violations(Fault.CUT, 7)).hasSize(1);
@@ -61,7 +55,7 @@ class QosTotalsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void shouldRejectADuplicateWithAnotherIdThatWasNotResent(int qos) {
-        assertThat(totals(qos, 10, new QosTotals.DuplicateCounts(0, 0, 0, 1)).violations(Fault.EDGE, 100))
+        assertThat(totals(qos, 10, new QosTotals.DuplicateCounts(0, 0, 1)).violations(Fault.EDGE, 100))
                 .hasSize(1);
     }
 
@@ -80,13 +74,13 @@ class QosTotalsTest {
     @Test
     void shouldAddUp() {
         QosTotals one = new QosTotals(
-                0, 10, 8, 5, new TreeMap<>(Map.of("offline", 2L)), 0, 1, new QosTotals.DuplicateCounts(1, 4, 2, 3));
+                0, 10, 8, 5, new TreeMap<>(Map.of("offline", 2L)), 0, 1, new QosTotals.DuplicateCounts(1, 2, 3));
 
         QosTotals both = one.plus(new QosTotals(0, 1, 1, 0, new TreeMap<>(Map.of("offline", 1L)), 4, 5, NONE));
 
         assertThat(both)
                 .hasToString("QoS 0: 9 expected = 5 delivered + 3 dropped {offline=3} + 1 unexplained; 6 in doubt,"
-                        + " 10 duplicates (1 redelivered, 4 unanswered at a kill, 2 accepted twice, 3 otherwise)");
+                        + " 6 duplicates (1 redelivered, 2 accepted twice, 3 otherwise)");
         assertThat(both.overcounted()).isEqualTo(4);
     }
 
