@@ -1,6 +1,7 @@
 package io.hereabouts.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
@@ -132,6 +133,9 @@ final class RestrictedKafka implements AutoCloseable {
             Files.writeString(toolCall, call.strip().replace('\t', '\n'));
             String exitCode = broker.ask().get("exit");
             assertThat(exitCode).as(call).isEqualTo(call.startsWith("kafka-configs.sh") ? "1" : "0");
+        }
+        if (calls.contains("kafka-configs.sh")) {
+            await().untilAsserted(() -> assertThat(broker.output()).contains("the policy forbids a setting"));
         }
     }
 

@@ -223,6 +223,24 @@ class RestrictedKafkaIT {
         }
     }
 
+    @Test
+    @Order(9)
+    void shouldCreateTheKafkaTopicOfASinkWithoutTheRetentionThatThePolicyRefuses() throws Exception {
+        String sink = "sink --to created --create -t own/created -p " + stack.mqttPort();
+        assertThat(run(kafka.asUser(), sink.replace("created", "denied")).err()).containsIgnoringCase("authoriz");
+
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try {
+            StringWriter out = new StringWriter();
+            thread.execute(() -> CommandResult.of(out, out, arguments(kafka.asTeam(), sink)));
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(out.toString()).contains("sink ready"));
+        } finally {
+            thread.shutdownNow();
+        }
+    }
+
     private Set<String> topicNames() throws Exception {
         return team.listTopics().names().get();
     }

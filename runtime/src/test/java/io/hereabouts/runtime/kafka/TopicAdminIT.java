@@ -11,6 +11,8 @@ import io.hereabouts.testkit.kafka.KafkaProxy;
 import io.hereabouts.testkit.kafka.TestKafka;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -47,6 +49,27 @@ class TopicAdminIT {
                     .contains(topics.publications() + ": has 3 partitions, expected 4: set topics.partitions=3 and run"
                             + " 'hereabouts topics expand --partitions 4'")
                     .contains(topics.publications() + ": retention.ms is 86400000, expected 172800000");
+        }
+    }
+
+    @Test
+    void shouldLetAProcessStartWhileAPartitionExpansionHasClosedThePublications() throws Exception {
+        TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofDays(1));
+        TopicSpec publications = topics.ofGeneration().get(0);
+        Map<String, String> closed = new HashMap<>(publications.settings());
+        closed.put("max.message.bytes", "0");
+        KafkaConnection connection = KafkaConnection.to(kafka.bootstrapServers());
+        List<String> warnings = new ArrayList<>();
+        try (TopicAdmin topicAdmin = new TopicAdmin(connection, topics, warnings::add);
+                Admin admin = Admin.create(connection.base("test"))) {
+            admin.createTopics(List.of(new NewTopic(publications.name(), 1, (short) 1).configs(closed)))
+                    .all()
+                    .get();
+            await().until(() -> topicAdmin.partitionsOf(publications.name()).isPresent());
+
+            topicAdmin.require(List.of(publications));
+
+            assertThat(warnings).singleElement().asString().contains("closed for writes by a partition expansion");
         }
     }
 
