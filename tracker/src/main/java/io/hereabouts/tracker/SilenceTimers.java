@@ -4,7 +4,9 @@ import io.hereabouts.schemas.avro.LiveTopic;
 import io.hereabouts.schemas.avro.SilenceTimer;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.tracker.TrackerFile.SilenceRule;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.ListIterator;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 final class SilenceTimers {
 
     private static final int MAX_TOPICS = 8;
+
+    /** The total length of the remembered topic names. A single name can be longer, and is then the only one. */
+    private static final int MAX_TOPIC_CHARS = 8_192;
+
+    /** The age in milliseconds beyond which version 2.0.0 took a publication for replayed history. */
+    private static final long VERSION_2_MAX_LIVE_AGE = Duration.ofHours(1).toMillis();
 
     /** Receives the events that the timers cause. */
     interface Listener {
@@ -44,15 +52,29 @@ final class SilenceTimers {
         this.rules = rules;
         this.listener = listener;
         if (stored != null) {
-            topics.addAll(stored.getLiveTopics() != null ? stored.getLiveTopics() : topicsOfPayloads(stored));
+            if (stored.getLiveTopics() != null) {
+                topics.addAll(stored.getLiveTopics());
+            } else {
+                estimateLiveTopics(stored).forEach(this::remember);
+            }
             timers.addAll(stored.getSilenceTimers());
             changed = rules.hasFile() && timers.removeIf(this::hasNoRule);
         }
     }
 
-    /** Returns an estimate of the live topic names for a record of version 2.0.0, which did not store them. */
-    private static List<LiveTopic> topicsOfPayloads(TrackedEntity stored) {
+    /**
+     * Estimates the live topic names for a record of version 2.0.0, which did not store them. The timers are preferred,
+     * because a payload does not say when it arrived, and too late a time would make a silent entity resume.
+     */
+    private static List<LiveTopic> estimateLiveTopics(TrackedEntity stored) {
+        if (!stored.getSilenceTimers().isEmpty()) {
+            return stored.getSilenceTimers().stream()
+                    .map(timer -> new LiveTopic(timer.getTopic(), timer.getLastHeard()))
+                    .sorted(Comparator.comparingLong(LiveTopic::getLastHeard))
+                    .toList();
+        }
         return stored.getPayloads().stream()
+                .filter(payload -> stored.getLastHeard() - payload.getTime() <= VERSION_2_MAX_LIVE_AGE)
                 .map(payload -> new LiveTopic(payload.getTopic(), stored.getLastHeard()))
                 .toList();
     }
@@ -69,16 +91,25 @@ final class SilenceTimers {
 
     /** Records a live publication, and restarts the timer of each rule that matches its topic name. */
     void onLivePublication(String topic, long appendedAt) {
-        if (!topics.removeIf(known -> known.getTopic().equals(topic)) && topics.size() == MAX_TOPICS) {
-            topics.remove(0);
-        }
         LiveTopic heard = new LiveTopic(topic, appendedAt);
-        topics.add(heard);
+        remember(heard);
         for (SilenceRule rule : rules.file().silenceRules()) {
             if (rule.topic().matches(topic)) {
                 restart(rule, heard);
             }
         }
+    }
+
+    private void remember(LiveTopic heard) {
+        topics.removeIf(known -> known.getTopic().equals(heard.getTopic()));
+        topics.add(heard);
+        while (topics.size() > MAX_TOPICS || (topics.size() > 1 && topicChars() > MAX_TOPIC_CHARS)) {
+            topics.remove(0);
+        }
+    }
+
+    private int topicChars() {
+        return topics.stream().mapToInt(known -> known.getTopic().length()).sum();
     }
 
     /** Starts or postpones the timer of each rule that matches an earlier publication which it has not yet counted. */

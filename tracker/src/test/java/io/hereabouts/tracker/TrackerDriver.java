@@ -130,6 +130,11 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
                 driver.<String, byte[]>getKeyValueStore(TrackerTopology.STORE).all()) {
             all.forEachRemaining(entry -> stored.put(entry.key, entry.value));
         }
+        restartWith(stored);
+    }
+
+    /** Starts a new task whose state store has exactly these records. */
+    void restartWith(Map<String, byte[]> stored) throws Exception {
         driver.close();
         driver = open(stored);
     }
