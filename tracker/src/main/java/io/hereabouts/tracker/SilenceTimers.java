@@ -180,10 +180,10 @@ final class SilenceTimers {
                 : uptime.due(timer.getLastHeard(), rule.afterMillis());
     }
 
-    /** Returns the names of the rules according to which the entity is silent. */
+    /** Returns the names of the current rules according to which the entity is silent. */
     List<String> silentRules() {
         return timers.stream()
-                .filter(SilenceTimer::getSilent)
+                .filter(timer -> timer.getSilent() && !hasNoRule(timer))
                 .map(SilenceTimer::getRule)
                 .toList();
     }

@@ -169,6 +169,16 @@ class TimersTest {
     }
 
     @Test
+    void shouldNotListAPublishingEntityAsSilentWhileTheTrackerHasNoFile() throws Exception {
+        publishAtTheSite();
+        assertComesAfter(300, "vans/silent");
+        tracker.useNoFile();
+        publishAtTheSite();
+
+        assertThat(requireNonNull(tracker.states().get("van/7")).getSilent()).isEmpty();
+    }
+
+    @Test
     void shouldNotReportDwellAtASiteThatHasMovedAway() throws Exception {
         tracker.useFile(DWELL);
         publishAtTheSite();
