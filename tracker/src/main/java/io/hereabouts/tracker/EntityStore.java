@@ -38,6 +38,7 @@ final class EntityStore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityStore.class);
     private static final int PAGE_ENTITIES = 500;
+    private static final int PAGE_BYTES = 4 << 20;
     private static final int DECODED_OVERHEAD_BYTES = 600;
 
     /**
@@ -226,8 +227,8 @@ final class EntityStore implements AutoCloseable {
     }
 
     /**
-     * Passes the next page of up to 500 entities to a visitor, in the order of their ids. The visitor may update or
-     * delete the entity that it is given.
+     * Passes the next page of entities to a visitor, in the order of their ids. A page ends after 500 entities or
+     * 4 MiB. The visitor may update or delete the entity that it is given.
      *
      * @param from the first id to visit, or an empty string for the first page
      * @return the id with which the next page begins; null after the last page
@@ -241,11 +242,14 @@ final class EntityStore implements AutoCloseable {
         // The page is read first, because an open iterator can return outdated values after the store has changed.
         List<KeyValue<String, byte[]>> page = new ArrayList<>();
         String next = null;
+        int bytes = 0;
         try (KeyValueIterator<String, byte[]> rest =
                 store.range(from.compareTo(FIRST_ID) < 0 ? FIRST_ID : from, null)) {
             while (next == null && rest.hasNext() && rest.peekNextKey().startsWith(prefix)) {
-                if (page.size() < PAGE_ENTITIES) {
-                    page.add(rest.next());
+                if (page.size() < PAGE_ENTITIES && bytes < PAGE_BYTES) {
+                    KeyValue<String, byte[]> entry = rest.next();
+                    page.add(entry);
+                    bytes += entry.value.length;
                 } else {
                     next = rest.peekNextKey();
                 }

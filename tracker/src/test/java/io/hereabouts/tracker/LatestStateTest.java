@@ -224,4 +224,32 @@ class LatestStateTest {
         assertThat(tracker.deadLetterReasons()).hasSize(6).containsOnly("undecodable");
         assertThat(tracker.states()).containsOnlyKeys("van/7");
     }
+
+    private void publishOnEightLongTopicNames(String entity) {
+        for (int i = 0; i < 8; i++) {
+            tracker.publish(entity, tracker.fix(1, i).setTopic(i + "x".repeat(65_000)));
+        }
+    }
+
+    @Test
+    void shouldFollowAnEntityWithEightOfTheLongestTopicNames() throws Exception {
+        publishOnEightLongTopicNames("van/7");
+
+        assertThat(tracker.deadLetterReasons()).isEmpty();
+        assertThat(van().getFix().getLat()).isEqualTo(7);
+    }
+
+    @Test
+    void shouldReadOnlyAFewLargeEntitiesIntoMemoryAtOnce() throws Exception {
+        for (int i = 0; i < 10; i++) {
+            publishOnEightLongTopicNames("gw/" + i);
+        }
+        tracker.readStateRecords();
+
+        tracker.publish(new String(Keys.forgetPrefix(), UTF_8), tracker.message(TrackerTopics.FORGET, "gw/"));
+
+        assertThat(tracker.readStateRecords()).as("entities in the first page").isBetween(1, 9);
+        tracker.pass(Duration.ofSeconds(1));
+        assertThat(tracker.states()).isEmpty();
+    }
 }
