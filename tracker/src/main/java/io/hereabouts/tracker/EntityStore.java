@@ -154,7 +154,7 @@ final class EntityStore implements AutoCloseable {
         // The record for the Kafka topic "state" is larger than the stored record, because it repeats the name of the
         // collection for each visit. That record must fit too.
         long repeated = 0;
-        for (CollectionTrack track : state.getTracks()) {
+        for (CollectionTrack track : EntityTrack.shownTracks(state)) {
             repeated += (long) track.getVisits().size() * Utils.utf8Length(track.getCollection());
         }
         if (bytes.length + repeated > MAX_RECORD_BYTES) {

@@ -220,6 +220,14 @@ final class EntityTrack {
                 replayed.toRecords());
     }
 
+    /** Returns the tracks whose visits {@link #toLatestState} lists for a record. */
+    static List<CollectionTrack> shownTracks(TrackedEntity stored) {
+        List<ReplayedTrip> trips = stored.getReplayedTrips();
+        return stored.getFix() != null || trips.isEmpty()
+                ? stored.getTracks()
+                : trips.get(trips.size() - 1).getTracks();
+    }
+
     /**
      * Returns the record for the Kafka topic {@code state}, which is the part of the entity's state that applications
      * read. Until the entity's first live fix, the record shows the end of the newest replayed trip.

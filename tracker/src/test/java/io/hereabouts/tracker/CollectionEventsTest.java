@@ -351,4 +351,18 @@ class CollectionEventsTest {
         assertThat(geofences()).isEmpty();
         assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12", "customers/exit/site/12");
     }
+
+    @Test
+    void shouldRefuseAReplayedFixWhoseLatestStateWouldBeTooLargeForKafka() throws Exception {
+        tracker.change(ChangeSet.upsert(IntStream.range(0, 3_000)
+                .mapToObj(i -> site("site/x" + i, "POINT (1 1)", Map.of()))
+                .toList()));
+        // The latest state repeats these 384 bytes for each visit.
+        tracker.useFile(FILE.replace("customers", "€".repeat(128)));
+
+        tracker.publish("van/7", tracker.replayed(1, 1, 1_000));
+
+        assertThat(tracker.deadLetterReasons()).containsExactly("too-complex");
+        assertThat(geofences()).isEmpty();
+    }
 }
