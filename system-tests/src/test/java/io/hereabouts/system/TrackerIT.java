@@ -204,8 +204,8 @@ class TrackerIT {
     }
 
     /**
-     * Publishes a random walk, in which some fixes are late and some are inaccurate. No dwell timer elapses, because the
-     * event times are multiples of 30 s, and the last fix is far from all geofences.
+     * Publishes a random walk, in which some fixes are late and some are inaccurate. No dwell timer elapses, because
+     * the event times are multiples of 30 s, and the last fix is far from all geofences.
      */
     private void walk(String walker) {
         List<CompletableFuture<?>> acks = new ArrayList<>();

@@ -21,7 +21,7 @@ final class EdgeUptime {
      */
     private static final long MAX_HEARTBEAT_GAP = Duration.ofSeconds(15).toMillis();
 
-    /** The age in milliseconds at which the checkpoint is replaced. Kafka keeps heartbeats for much longer than this. */
+    /** The age in milliseconds at which the checkpoint is replaced. Kafka keeps heartbeats for ten times as long. */
     private static final long CHECKPOINT_INTERVAL = Duration.ofMinutes(1).toMillis();
 
     private final Map<EdgeId, Lease> lastHeartbeats = new HashMap<>();

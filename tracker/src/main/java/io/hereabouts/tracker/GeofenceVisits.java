@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * to exit. The {@link EventRule} decides which events a fix causes, and this class adds the dwell timer and the changes
  * of geofences.
  *
- * <p>A visit needs two fixes inside the geofence: the last fix on the collection's topic filter, and the entity's latest
- * fix on any topic name. Usually these are the same fix. A fix on another topic name therefore ends a visit, but does not
- * reveal a visit to any other geofence.
+ * <p>A visit needs two fixes inside the geofence: the last fix on the collection's topic filter, and the entity's
+ * latest fix on any topic name. Usually these are the same fix. A fix on another topic name therefore ends a visit, but
+ * does not reveal a visit to any other geofence.
  *
  * <p>A {@link CollectionTrack} holds the entity's visits for one collection. The methods do not modify it, but return a
  * new track, or the same track if nothing has changed. Times are epoch milliseconds.

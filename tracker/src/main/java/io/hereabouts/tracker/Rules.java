@@ -20,8 +20,8 @@ record Rules(TrackerFile file, Map<String, GeofenceCollection> collections, long
     }
 
     /**
-     * Returns whether a tracker file is configured. Without one, the tracker keeps the stored visits and timers, because
-     * a forgotten setting must not cause an event for every parked vehicle.
+     * Returns whether a tracker file is configured. Without one, the tracker keeps the stored visits and timers,
+     * because a forgotten setting must not cause an event for every parked vehicle.
      */
     boolean hasFile() {
         return !file.equals(TrackerFile.NONE);

@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * their latest state. Once a second it fires the timers that are due. Confined to its stream thread.
  *
  * <p>Only the state store is durable. A <em>sweep</em> visits all entities in it, a page at a time: to find the running
- * timers after the task has started, to apply changed rules and geofences to entities that are not publishing, and to delete expired
- * entities.
+ * timers after the task has started, to apply changed rules and geofences to entities that are not publishing, and to
+ * delete expired entities.
  */
 final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], byte[]> {
 
@@ -70,6 +70,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
      * too large.
      */
     private static final String TOO_COMPLEX = "too-complex";
+
+    private static final String TOO_LARGE = "the entity's state would exceed " + EntityStore.MAX_RECORD_BYTES
+            + " bytes, because of too many geofences at once or very long topic names";
 
     private final TrackerConfig config;
     private final int partitions;
@@ -190,7 +193,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             track.setOwner(owner);
             track.apply(applied);
         };
-        String problem = "the entity would be in too many geofences at once";
+        String problem = TOO_LARGE;
         try {
             Optional<Outcome> outcome = apply(report, stored, change);
             if (outcome.isPresent()) {
@@ -336,9 +339,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         EntityTrack track = load(entity, stored);
         track.reconcileVisits();
         if (!fireTimersAndSave(entity, stored, track, processed)) {
-            LOG.warn(
-                    "Entity {} does not enter the new geofences at its last fix, because it would be in too many geofences at once",
-                    entity);
+            LOG.warn("Entity {} does not enter the new geofences at its last fix: {}", entity, TOO_LARGE);
             var unused = fireTimersAndSave(entity, stored, load(entity, stored), processed);
         }
     }

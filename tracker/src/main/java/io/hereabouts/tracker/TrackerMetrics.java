@@ -23,7 +23,10 @@ final class TrackerMetrics {
     /** The result of processing one record of the Kafka topic {@code publications}, which is the tag of a counter. */
     enum Outcome {
         APPLIED,
-        /** The publication was applied, but its fix was ignored because the entity has a newer one, or because the same time has already been replayed. */
+        /**
+         * The publication was applied, but its fix was ignored because the entity has a newer one, or because the same
+         * time has already been replayed.
+         */
         LATE,
         /** The publication is marked as replayed, and was applied without affecting timers or live data. */
         REPLAYED,

@@ -26,7 +26,7 @@ final class Trip {
 
     private static final Logger LOG = LoggerFactory.getLogger(Trip.class);
 
-    /** The order of the events that have the same cause, so that an entity leaves one place before it enters another. */
+    /** The order of events with the same cause, so that an entity leaves one place before it enters another. */
     private static final Comparator<TrackerEvent> EXITS_FIRST =
             Comparator.comparing(event -> Event.parse(event.name()));
 
