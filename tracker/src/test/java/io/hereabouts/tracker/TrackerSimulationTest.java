@@ -242,9 +242,9 @@ class TrackerSimulationTest {
 
     private void applyRules() throws Exception {
         StringBuilder yaml = new StringBuilder("collections: {");
-        collections.forEach((name, rule) -> yaml.append(
-                ("%s: {geofences: {stages: [{categories: [site]}]}, distance: %d, topic: '%s',"
- + " detect: 'enter,exit,dwell', dwell: 300},")
+        collections.forEach((name, rule) ->
+                yaml.append(("%s: {geofences: {stages: [{categories: [site]}]}, distance: %d, topic: '%s',"
+                                + " detect: 'enter,exit,dwell', dwell: 300},")
                         .formatted(name, rule.distance, rule.matchesAllTopics ? "#" : "fleet/#")));
         tracker.useFile(
                 yaml + "}\nsilence: {%s: {topic: 'fleet/#', after: %d}}".formatted(silenceRule, silenceSeconds));
