@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -49,11 +50,50 @@ class PublicationLookupIT {
         }
     }
 
+    @Test
+    void shouldAnswerForRecentWritesBeforeItReadsFromTheTimeOfAnOldWrite() throws Exception {
+        try (EdgeStack stack = new EdgeStack()) {
+            Generations one = Generations.only(stack.topics.generation());
+            long before = System.currentTimeMillis();
+            write(stack, one.current(), "first", true);
+            write(stack, one.current(), "old", true);
+            EdgeConfig config = EdgeConfig.builder(EdgeId.of("e"), stack.kafka, stack.topics)
+                    .build();
+            List<String> order = new CopyOnWriteArrayList<>();
+            var isSearching = new CompletableFuture<Void>();
+            var mayContinue = new CompletableFuture<Void>();
+
+            // The first search occupies the thread, so that the other two searches wait together.
+            try (var lookup = new KafkaPublicationLookup(config, () -> one, (user, key, publication, at, time) -> {
+                isSearching.complete(null);
+                mayContinue.join();
+                return mayContinue;
+            })) {
+                var first = lookup.isStored(null, "van/7", "first", before);
+                assertThat(isSearching).succeedsWithin(Duration.ofMinutes(1));
+                var old = lookup.isStored(null, "van/7", "old", before - 3_600_000)
+                        .thenAccept(found -> order.add("old " + found));
+                var recent = lookup.isStored(null, "van/7", "missing", before)
+                        .thenAccept(found -> order.add("recent " + found));
+                mayContinue.complete(null);
+
+                assertThat(CompletableFuture.allOf(first, old, recent)).succeedsWithin(Duration.ofMinutes(1));
+                assertThat(order).containsExactly("recent false", "old true");
+            }
+        }
+    }
+
     private static void write(EdgeStack stack, Generation generation, String id) {
+        write(stack, generation, id, false);
+    }
+
+    private static void write(EdgeStack stack, Generation generation, String id, boolean retain) {
         stack.write(
                 stack.topics.at(generation).publications(),
                 Partitions.partitionOf(KEY, generation.partitions()),
                 KEY,
-                Framing.encode(TestPublications.publication("t", id, 2, "").build()));
+                Framing.encode(TestPublications.publication("t", id, 2, "")
+                        .setRetain(retain)
+                        .build()));
     }
 }

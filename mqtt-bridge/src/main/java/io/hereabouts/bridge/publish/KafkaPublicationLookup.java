@@ -11,14 +11,13 @@ import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -36,8 +35,10 @@ import org.slf4j.LoggerFactory;
  * publication's key in each generation, from the time when the write began until the publication or the end of the
  * partition is reached.
  *
- * <p>All searches that are waiting share one pass, because the crash of an edge causes searches for many sessions. The
- * thread and the Kafka consumer exist only while they are needed. Thread-safe.
+ * <p>The waiting searches for the writes of one minute share one pass, because the crash of an edge causes searches for
+ * many sessions. The newest writes come first. A client that has withheld its PUBREL for hours therefore cannot make
+ * other clients wait while hours of publications are read. The thread and the Kafka consumer exist only while they are
+ * needed. Thread-safe.
  */
 public final class KafkaPublicationLookup implements PublicationLookup, AutoCloseable {
 
@@ -57,6 +58,9 @@ public final class KafkaPublicationLookup implements PublicationLookup, AutoClos
     /** How much earlier a search starts than it has to, because the clocks of two Kafka brokers can differ. */
     private static final long CLOCK_SKEW_MILLIS = 10_000;
 
+    /** The longest time between two writes whose searches share a pass. */
+    private static final long PASS_MILLIS = 60_000;
+
     private static final long RETRY_MILLIS = 1_000;
 
     private record Search(
@@ -70,7 +74,8 @@ public final class KafkaPublicationLookup implements PublicationLookup, AutoClos
     private final Supplier<Generations> generations;
     private final Retainer retainer;
     private final ThreadPoolExecutor thread;
-    private final BlockingQueue<Search> waiting = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Search> waiting = new PriorityBlockingQueue<>(
+            1, Comparator.comparingLong(Search::notBefore).reversed());
 
     /** The searches of the current pass, by key and then by {@code publication-id}. Confined to {@link #thread}. */
     private final Map<String, Map<String, Search>> open = new HashMap<>();
@@ -101,24 +106,24 @@ public final class KafkaPublicationLookup implements PublicationLookup, AutoClos
 
     private void searchAll() {
         try {
-            while (!trySearch()) {
-                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            for (Search newest = waiting.poll(); newest != null; newest = waiting.poll()) {
+                add(newest);
+                while (!waiting.isEmpty() && waiting.element().notBefore >= newest.notBefore - PASS_MILLIS) {
+                    add(waiting.remove());
+                }
+                while (!trySearch()) {
+                    TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+                }
+                open.values().forEach(ofKey -> ofKey.values().forEach(search -> search.result.complete(false)));
+                open.clear();
             }
-            open.values().forEach(ofKey -> ofKey.values().forEach(search -> search.result.complete(false)));
-            open.clear();
         } catch (InterruptedException | InterruptException e) {
             LOG.debug("Stopped searching for QoS 2 publications, because the edge is stopping");
         }
     }
 
-    /** Makes one pass for the open and the waiting searches. Returns false if the pass has to be repeated. */
+    /** Makes one pass for the open searches. Returns false if the pass has to be repeated. */
     private boolean trySearch() {
-        List<Search> added = new ArrayList<>();
-        waiting.drainTo(added);
-        added.forEach(this::add);
-        if (open.isEmpty()) {
-            return true;
-        }
         try (TopicReader reader = TopicReader.open(config.kafka().consumer(config.clientId("lookup")))) {
             for (Generation generation : generations.get().all()) {
                 search(reader, generation);
