@@ -278,7 +278,11 @@ final class RetainedReader {
         }
         if (membersBarrier == null && table.isEmpty()) {
             while (!needMembers.isEmpty() && needMembers.element().until() <= loop.now()) {
-                needMembers.remove().lookup().requests().forEach(request -> request.searchNumber = 0);
+                RetainedLookup lookup = needMembers.remove().lookup();
+                lookup.requests().forEach(request -> request.searchNumber = 0);
+                // The last retained message may have been cleared while the lookup waited. A lookup that resumes has no
+                // timeout, and holds back all messages of its client.
+                lookup.result().complete(RetainedLookup.Snapshot.EMPTY);
             }
         } else if (membersBarrier == null && !needMembers.isEmpty()) {
             needMembers.forEach(each -> each.lookup().neighborhoods().forEach(members::add));
