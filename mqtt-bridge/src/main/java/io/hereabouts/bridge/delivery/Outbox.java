@@ -184,7 +184,7 @@ public final class Outbox {
         }
         window.copies().forEach(this::unload);
         waiting.front().forEach(this::unload);
-        placeholders.forEach(Placeholder::disconnected);
+        placeholders.forEach(Placeholder::unload);
         account();
     }
 

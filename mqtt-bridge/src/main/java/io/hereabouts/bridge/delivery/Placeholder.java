@@ -27,8 +27,8 @@ public final class Placeholder {
         /** Returns, for each subscription, the messages that have yet to be inserted. */
         List<UnsentRetained> unsent();
 
-        /** Frees the lists of messages, because the client has disconnected. Must not call the outbox. */
-        void disconnected();
+        /** Frees the lists of messages, because the client is offline. Must not call the outbox. */
+        void unload();
     }
 
     private static final long MAX_BATCH_BYTES = 1L << 20;
@@ -96,8 +96,9 @@ public final class Placeholder {
                 : Optional.of(new StoredPlaceholder(Math.max(0, waitingIndex - outbox.waiting.headIndex), unsent));
     }
 
-    void disconnected() {
-        sender.disconnected();
+    /** Frees the sender's lists of messages and the memory that is reserved for them. The client must be offline. */
+    public void unload() {
+        sender.unload();
         charge(OVERHEAD_BYTES * sender.unsent().size() - chargedBytes);
     }
 
@@ -107,9 +108,9 @@ public final class Placeholder {
     }
 
     /**
-     * Reserves memory for a list of this many retained messages, until the placeholder is closed or the client
-     * disconnects. If the share of the client's user has too little memory left, counts the messages as dropped and
-     * returns false. The first list of a client always fits if it has at most {@link CopyQueue#PAGE_SIZE} messages.
+     * Reserves memory for a list of this many retained messages, until the placeholder is closed or unloaded. If the
+     * share of the client's user has too little memory left, counts the messages as dropped and returns false. The
+     * first list of a client always fits if it has at most {@link CopyQueue#PAGE_SIZE} messages.
      */
     public boolean reserve(int messages, int qos) {
         long bytes = OVERHEAD_BYTES + MESSAGE_BYTES * messages;

@@ -120,7 +120,8 @@ public final class RetainedSenders {
         @Nullable
         Placeholder placeholder;
 
-        int disconnects;
+        /** The number of calls of {@link #unload}. Each call makes the result of a running search outdated. */
+        int unloads;
 
         Sender(@Nullable Function<Subscription, List<? extends RetainedMessage>> matches) {
             this.matches = matches;
@@ -142,7 +143,7 @@ public final class RetainedSenders {
                 snapshots.add(RetainedSnapshot.of(subscription, messages));
                 if (placeholder.connectedAt().isEmpty()) {
                     // A named subscription can change while its client is offline. The list would become outdated.
-                    snapshots.getLast().unload();
+                    placeholder.unload();
                 }
             }
         }
@@ -169,8 +170,8 @@ public final class RetainedSenders {
         }
 
         @Override
-        public void disconnected() {
-            disconnects++;
+        public void unload() {
+            unloads++;
             snapshots.removeIf(snapshot -> snapshot.toRecord().isEmpty());
             snapshots.forEach(RetainedSnapshot::unload);
         }
@@ -195,11 +196,11 @@ public final class RetainedSenders {
         }
 
         private void load(Placeholder place, RetainedSnapshot first, long connectedAt) {
-            int disconnectsBefore = disconnects;
+            int unloadsBefore = unloads;
             EdgeLoop.watch(search.find(first.subscription)
                     .thenAcceptAsync(
                             found -> {
-                                if (disconnects == disconnectsBefore
+                                if (unloads == unloadsBefore
                                         && !place.reserve(
                                                 first.load(found, connectedAt),
                                                 first.subscription.options().qos())) {

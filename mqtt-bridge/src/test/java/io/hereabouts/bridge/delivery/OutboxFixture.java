@@ -87,6 +87,11 @@ public final class OutboxFixture {
         return link;
     }
 
+    /** Ends the client's connection, and keeps its outbox. */
+    public void disconnect(String client) {
+        Objects.requireNonNull(outboxes.of(client)).disconnected();
+    }
+
     /** Encodes the client's outbox as a commit of its session would. */
     public StoredOutbox store(String client) {
         Outbox outbox = Objects.requireNonNull(outboxes.of(client));

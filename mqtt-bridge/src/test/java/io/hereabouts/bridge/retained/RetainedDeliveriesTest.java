@@ -397,6 +397,23 @@ class RetainedDeliveriesTest {
     }
 
     @Test
+    void shouldReserveNoMemoryForTheSnapshotOfAnOfflineSession() {
+        edge.connect("offline");
+        edge.disconnect("offline");
+        snapshot = numbered(0, 1_000);
+
+        var sent = serve(subscription("offline", HERE, 0, 0)).send();
+        runLoop();
+
+        assertThat(edge.outboxes().bufferedBytes()).isLessThan(1_000);
+        RecordingLink back = edge.reconnect("offline", loop);
+        runLoop();
+        assertThat(sent).isDone();
+        assertThat(ids(back)).isEqualTo(idsOf(LongStream.range(0, 1_000)));
+        assertThat(edge.outboxes().bufferedBytes()).isZero();
+    }
+
+    @Test
     void shouldNotStoreTheSnapshotOfASubscriptionThatHasChanged() {
         edge.connect("slow");
         snapshot = numbered(0, 3);
