@@ -11,7 +11,7 @@ import java.util.regex.PatternSyntaxException;
 
 /**
  * Extracts additional columns from the name of a file. Each named group of a regular expression becomes a column. The
- * expression must match the whole name, without the directory and without {@code .gz}. Immutable.
+ * expression must match the whole name, without the directory, {@code .gz} and {@code .zip}. Immutable.
  */
 public final class FileColumns {
 
@@ -54,10 +54,9 @@ public final class FileColumns {
         }
     }
 
-    /** Returns the file's name without the directory and without a trailing {@code .gz}. */
+    /** Returns the file's name without the directory and without a trailing {@code .gz} or {@code .zip}. */
     static String bareName(Path file) {
-        String name = String.valueOf(file.getFileName());
-        return name.endsWith(".gz") ? name.substring(0, name.length() - ".gz".length()) : name;
+        return String.valueOf(file.getFileName()).replaceFirst("\\.(gz|zip)$", "");
     }
 
     /** Returns the names of the columns, which are the names of the groups. */

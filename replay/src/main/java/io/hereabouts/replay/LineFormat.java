@@ -13,8 +13,8 @@ public enum LineFormat {
     GPX;
 
     /**
-     * Determines the format from the file's extension, ignoring {@code .gz}. {@code .ndjson} and {@code .jsonl} mean
-     * NDJSON, {@code .gpx} means GPX, and anything else means CSV.
+     * Determines the format from the file's extension, ignoring {@code .gz} and {@code .zip}. {@code .ndjson} and
+     * {@code .jsonl} mean NDJSON, {@code .gpx} means GPX, and anything else means CSV.
      */
     public static LineFormat of(Path file) {
         String name = FileColumns.bareName(file).toLowerCase(Locale.ROOT);

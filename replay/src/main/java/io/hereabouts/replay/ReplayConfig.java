@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The validated configuration of a replay. Immutable.
  *
- * @param files at least one CSV, NDJSON or GPX file, each optionally gzipped
+ * @param files at least one CSV, NDJSON or GPX file, each optionally gzipped or zipped
  * @param window the range of event times to replay; other rows are skipped
  * @param sorted true if each file is already sorted by event time, so that the files can be merged without sorting
  * @param rejects the file to which invalid lines are written (see {@code docs/reference/mappings.md}); null for none

@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +53,20 @@ class GpxReplayTest extends InMemoryReplay {
                 .extracting(sent -> sent.entity().value())
                 .containsExactly("old/Süd _3", "old/2", "new/1", "old/Süd _3");
         assertThat(sink.ids()).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldRecognizeTheFormatOfAZippedFile() throws Exception {
+        Path packed = directory.resolve("walk.gpx.zip");
+        try (var out = new ZipOutputStream(Files.newOutputStream(packed))) {
+            out.putNextEntry(new ZipEntry("walk.gpx"));
+            out.write((OPEN + point(1) + CLOSE).getBytes(StandardCharsets.UTF_8));
+        }
+
+        replay(packed);
+
+        assertThat(LineFormat.of(packed)).isEqualTo(LineFormat.GPX);
+        assertThat(sink.sent).extracting(sent -> sent.entity().value()).containsExactly("walk/1");
     }
 
     @Test
