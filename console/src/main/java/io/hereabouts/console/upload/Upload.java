@@ -45,8 +45,7 @@ final class Upload {
             Math.min(8, Math.max(1, Runtime.getRuntime().maxMemory() / (200 << 20))) << 20;
 
     // A pass may take this much processor time. The limit grows with the size as sent, so that a small file cannot keep
-    // a
-    // processor busy for long, however well it compresses.
+    // a processor busy for long, however well it compresses.
     private static final Duration MIN_CPU_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_CPU_TIME = Duration.ofMinutes(5);
     private static final int BYTES_PER_CPU_SECOND = 100_000;
