@@ -17,7 +17,6 @@ import io.hereabouts.bridge.connection.Transport;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.publish.Backpressure;
-import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -33,8 +32,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Netty handler that implements {@link Transport} for one connection, and intercepts HiveMQ's handling of the
@@ -48,8 +45,6 @@ import org.slf4j.LoggerFactory;
  * <p>All state is confined to the connection's event loop.
  */
 final class ConnectionHandler extends ChannelDuplexHandler implements Transport {
-
-    private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
     /** How long the connection stays open after a DISCONNECT is sent, if the client does not read or close it. */
     private static final long CLOSE_SECONDS = 2;
@@ -96,15 +91,6 @@ final class ConnectionHandler extends ChannelDuplexHandler implements Transport 
      */
     private ClientConnectionContext hivemq() {
         return ClientConnectionContext.of(channel);
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // HiveMQ logs only the text of an error. The process exits when it sees the error itself in the log.
-        if (Causes.isCausedBy(cause, OutOfMemoryError.class)) {
-            LOG.error("Out of memory on an MQTT connection", cause);
-        }
-        ctx.fireExceptionCaught(cause);
     }
 
     @Override
