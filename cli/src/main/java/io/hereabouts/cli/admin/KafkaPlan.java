@@ -97,6 +97,7 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
     /** Returns what a partition expansion needs in addition to the plan of the installation. */
     static KafkaPlan ofExpansion(TopicCatalogue current, TopicCatalogue next, String principal) {
         String deletes = "The expansion deletes this topic when it is no longer used.";
+        String aborts = "'topics expand --abort' deletes this topic.";
         List<Acl> acls = List.of(
                 Acl.topic(
                         current.publications(),
@@ -105,6 +106,9 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                         "Delete"),
                 Acl.topic(current.filters(), deletes, "Delete"),
                 Acl.topic(current.trackerChangelog().name(), deletes, "Delete"),
+                Acl.topic(next.publications(), aborts, "Delete"),
+                Acl.topic(next.filters(), aborts, "Delete"),
+                Acl.topic(next.trackerChangelog().name(), aborts, "Delete"),
                 Acl.prefixed("group", current.prefix(), "The expansion deletes the old consumer groups.", "Delete"));
         return new KafkaPlan(topics(next, next.ofGeneration(), List.of()), principal, acls);
     }

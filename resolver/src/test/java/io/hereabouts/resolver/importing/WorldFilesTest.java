@@ -90,7 +90,7 @@ final class WorldFilesTest {
                 "12 | expected a FeatureCollection",
                 "{\"type\":\"FeatureCollection\"} | found no list 'features'",
                 "{\"features\":[]} {\"features\":[]} | unexpected content after the FeatureCollection",
-                "{\"crs\":{\"properties\":{\"name\":\"EPSG:31468\"}},\"features\":[]} | 'EPSG:31468' is not lon/lat WGS 84"
+                "{\"crs\":{\"properties\":{\"name\":\"EPSG:31468\"}},\"features\":[]} | 'EPSG:31468' is not lon/lat"
             })
     void shouldRefuseWhatIsNoFeatureCollection(String text, String problem) {
         assertThatThrownBy(() -> read(geoJson(FEATURE_ID, text)))
