@@ -9,6 +9,7 @@ import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +26,8 @@ public final class LatestEntity {
     private LatestEntity() {}
 
     /**
-     * Returns any entity that was written, and not deleted again, within the last 100 offsets of a partition. Returns
-     * empty if there is none.
+     * Returns any entity that was written, and not deleted again, within the last 100 offsets of a partition. An entity
+     * with a geometry is preferred. Returns empty if there is none.
      */
     public static Optional<PhysicalEntity> find(KafkaConnection kafka, TopicCatalogue topics) {
         Map<String, Optional<PhysicalEntity>> latest = new HashMap<>();
@@ -39,7 +40,9 @@ public final class LatestEntity {
                 latest.put(id, entity(id, record.value()));
             });
         }
-        return latest.values().stream().flatMap(Optional::stream).findFirst();
+        return latest.values().stream()
+                .flatMap(Optional::stream)
+                .max(Comparator.comparing(PhysicalEntity::hasGeometry));
     }
 
     private static Optional<PhysicalEntity> entity(String id, byte @Nullable [] value) {

@@ -16,6 +16,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,6 +93,20 @@ class DoctorIT {
                         "SKIPPED",
                         "tracker",
                         "SKIPPED"));
+    }
+
+    @Test
+    @Order(1)
+    void shouldBeGreenOnAWorldOfEntitiesWithoutGeometry(@TempDir Path files) throws Exception {
+        Path vans = Files.writeString(files.resolve("vans.csv"), "id,name\n7,Van\n");
+        assertThat(run("world", "import", vans.toString(), "--moving", "--category", "van")
+                        .code())
+                .isZero();
+        try {
+            assertThat(doctor(0)).containsEntry("round trip", "SKIPPED");
+        } finally {
+            assertThat(run("world", "delete", "van/7").code()).isZero();
+        }
     }
 
     @Test

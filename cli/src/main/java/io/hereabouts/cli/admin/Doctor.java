@@ -75,6 +75,8 @@ final class Doctor {
         boolean router = check("router", this::router, "resolver");
         if (router && entity.isEmpty()) {
             checks.add(Check.skipped("round trip", "the world is empty: see 'hereabouts world import --help'"));
+        } else if (router && !entity.orElseThrow().hasGeometry()) {
+            checks.add(Check.skipped("round trip", "found no entity with a geometry"));
         } else {
             check("round trip", this::roundTrip, "router");
         }
