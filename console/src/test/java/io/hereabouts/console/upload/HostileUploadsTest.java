@@ -24,7 +24,7 @@ class HostileUploadsTest {
 
     @Test
     void shouldRefuseDeeplyNestedXml() {
-        assertRefused(422, "depth", "a.osm.gz", bomb("<osm>", "<a>", 42_000_000, ""));
+        assertRefused(422, "nested to a depth of more than 32", "a.osm.gz", bomb("<osm>", "<a>", 42_000_000, ""));
     }
 
     @Test

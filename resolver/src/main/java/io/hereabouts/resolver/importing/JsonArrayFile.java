@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *       name of its object.
  *   <li>A GeoJSON geometry is one column, which contains its JSON.
  *   <li>The numbers of an array {@code coordinates} are the columns {@code coordinates.0} and {@code coordinates.1}.
+ *       Any other pair of numbers is split in the same way.
  *   <li>Of a list of translations, as in GBFS 3, the first text is used.
  * </ul>
  *
@@ -89,7 +90,9 @@ public record JsonArrayFile(Path file, CsvLayout layout, ImportRules rules) impl
                 columns.put(column, value.toString());
             } else if (value.isObject() && column.length() <= MAX_PARENT_LENGTH) {
                 flatten(column, value, columns);
-            } else if (name.equals("coordinates") && value.path(1).isNumber()) {
+            } else if ((name.equals("coordinates") || value.size() == 2)
+                    && value.path(0).isNumber()
+                    && value.path(1).isNumber()) {
                 columns.put(column + ".0", JsonProperties.text(value.path(0)));
                 columns.put(column + ".1", JsonProperties.text(value.path(1)));
             } else if (value.path(0).has("language") && value.path(0).has("text")) {

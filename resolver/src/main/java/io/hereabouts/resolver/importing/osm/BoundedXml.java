@@ -23,12 +23,12 @@ final class BoundedXml extends StreamReaderDelegate {
 
     private final Set<String> names = new HashSet<>();
     private long tokenBytes;
+    private int depth;
 
     BoundedXml(InputStream in) throws XMLStreamException {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false);
-        factory.setProperty("jdk.xml.maxElementDepth", MAX_DEPTH);
         setParent(factory.createXMLStreamReader(new Counting(in)));
     }
 
@@ -37,11 +37,17 @@ final class BoundedXml extends StreamReaderDelegate {
         tokenBytes = 0;
         int event = super.next();
         if (event == XMLStreamReader.START_ELEMENT) {
+            if (++depth > MAX_DEPTH) {
+                throw new XMLStreamException(
+                        "the elements are nested to a depth of more than " + MAX_DEPTH, getLocation());
+            }
             names.add(getLocalName());
             for (int i = 0; i < getAttributeCount(); i++) {
                 names.add(getAttributePrefix(i));
                 names.add(getAttributeLocalName(i));
             }
+        } else if (event == XMLStreamReader.END_ELEMENT) {
+            depth--;
         } else if (event == XMLStreamReader.PROCESSING_INSTRUCTION) {
             names.add(getPITarget());
         }

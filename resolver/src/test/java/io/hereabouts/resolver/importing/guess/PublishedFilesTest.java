@@ -103,6 +103,18 @@ class PublishedFilesTest {
     }
 
     @Test
+    void shouldReadAPairOfNumbersInTheOrderThatTheUserNames() throws IOException {
+        Path file = write("a.json", "[{\"id\":\"a\",\"latlng\":[52.5,13.4]}]");
+
+        assertThat(guess(file, Map.of()).problem().orElseThrow()).contains("latlng.0, latlng.1");
+        assertThat(read(guess(file, Map.of(ImportOption.LON, "latlng.1", ImportOption.LAT, "latlng.0")))
+                        .entity("a")
+                        .geometry()
+                        .toText())
+                .isEqualTo("POINT (13.4 52.5)");
+    }
+
+    @Test
     void shouldRejectTheBadElementsOfAJsonArrayOneByOne() throws IOException {
         String wide = "{'id':'wide','lon':1,'lat':2,'n':{" + "'k%d':0,".repeat(3_000) + "'k':0}}";
         Object[] numbers = IntStream.range(0, 3_000).boxed().toArray();
