@@ -298,8 +298,8 @@ final class GeofenceVisits {
                 continue;
             }
             // The event time is extrapolated from the device's own clock, so that it is consistent with the times of
-            // the enter and exit events.
-            long time = beganAfterFix(track, visit) ? due : track.getFix().getTime() + due - track.getTimerStart();
+            // the enter and exit events. An outage delays the event, but does not change its time.
+            long time = Math.max(track.getFix().getTime(), visit.getSince()) + remainingDwell(collection, visit);
             var unused = emit(Event.DWELL, track.getCollection(), visit, time, track.getFix());
             after.add(new CollectionVisit(visit.getGeofence(), visit.getSince(), Visit.DWELT, visit.getProperties()));
         }
@@ -322,13 +322,13 @@ final class GeofenceVisits {
                 || !detects(collection, Event.DWELL)) {
             return EntityTrack.NEVER;
         }
-        long remaining = Math.max(0, collection.rule().detection().dwellMillis() - visit.getMillis());
-        return uptime.due(beganAfterFix(track, visit) ? visit.getSince() : track.getTimerStart(), remaining);
+        // A visit begins after the last fix if its geofence was created or moved then.
+        long start = visit.getSince() > track.getFix().getTime() ? visit.getSince() : track.getTimerStart();
+        return uptime.due(start, remainingDwell(collection, visit));
     }
 
-    /** Returns whether a visit has begun after the track's last fix, for example because its geofence was created. */
-    private static boolean beganAfterFix(CollectionTrack track, CollectionVisit visit) {
-        return visit.getSince() > track.getFix().getTime();
+    private static long remainingDwell(GeofenceCollection collection, CollectionVisit visit) {
+        return Math.max(0, collection.rule().detection().dwellMillis() - visit.getMillis());
     }
 
     /**

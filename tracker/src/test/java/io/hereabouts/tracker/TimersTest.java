@@ -328,6 +328,18 @@ class TimersTest {
     }
 
     @Test
+    void shouldDelayADwellByAnOutageButKeepItsTime() throws Exception {
+        tracker.useFile(DWELL);
+        publishAtTheSite();
+        tracker.passWithoutEdges(ofSeconds(1_000));
+        tracker.pass(ofSeconds(599));
+        assertThat(tracker.events()).isEmpty();
+        tracker.pass(ofSeconds(1));
+
+        assertThat(payload(tracker.events().get(0)).get("time").asText()).isEqualTo("2026-05-04T10:10:00Z");
+    }
+
+    @Test
     void shouldReportDwellInAReplayOnlyByItsFixes() throws Exception {
         tracker.useFile(DWELL);
         tracker.publish("van/7", history(0));
