@@ -89,7 +89,8 @@ final class Release {
     private List<Path> records() throws IOException {
         resource("retired/1-publication.avsc", publication());
         String ids = replace(ids(), "PUBLICATION = BASE + 1;", "PUBLICATION = " + NEW_ID + ";");
-        ids = replace(ids, "BASE + 17, ", "BASE + 1, \"retired/1-publication.avsc\", BASE + 17, ");
+        String retired = "RETIRED = read(Map.ofEntries(";
+        ids = replace(ids, retired, retired + "Map.entry(BASE + 1, \"retired/1-publication.avsc\"),");
         List<Path> sources = new ArrayList<>(List.of(source("SchemaIds.java", ids)));
         sources.addAll(recordClasses());
         return sources;
