@@ -79,7 +79,7 @@ services:
     <<: *hereabouts
     build:
       context: .
-      dockerfile: docker/Dockerfile
+      dockerfile: deploy/docker/Dockerfile
       target: hereabouts
     command: topics init
     environment: *settings
@@ -124,7 +124,7 @@ services:
     volumes:
       # The whole directory is mounted, because a container keeps seeing the old version of a single mounted file after
       # an editor has replaced that file.
-      - "${TRACKER_DIRECTORY:-./docker/tracker}:/etc/hereabouts:ro"
+      - "${TRACKER_DIRECTORY:-./deploy/docker/tracker}:/etc/hereabouts:ro"
     stop_grace_period: 60s
     depends_on:
       topics:
@@ -133,7 +133,7 @@ services:
         condition: service_healthy
     restart: unless-stopped
 
-  # You can run up to 16 edges (the limit in docker/haproxy.cfg), for example with --scale edge=3.
+  # You can run up to 16 edges (the limit in deploy/docker/haproxy.cfg), for example with --scale edge=3.
   edge:
     <<: *hereabouts
     entrypoint: ["/opt/hereabouts/with-edge-id", "/opt/hereabouts/bin/hereabouts"]
@@ -149,7 +149,7 @@ services:
     user: "10000:0"
     working_dir: /var/lib/hereabouts-edges
     volumes:
-      # The volume holds only the edge ids; see docker/with-edge-id.
+      # The volume holds only the edge ids; see deploy/docker/with-edge-id.
       - edge-data:/var/lib/hereabouts-edges
     depends_on:
       topics:
@@ -163,8 +163,8 @@ services:
       - "${BIND_ADDRESS:-127.0.0.1}:${MQTT_PORT:-1883}:1883"
       - "${BIND_ADDRESS:-127.0.0.1}:${WEBSOCKET_PORT:-8000}:8000"
     volumes:
-      - ./docker/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
-      - ./docker/health:/usr/local/bin/health:ro
+      - ./deploy/docker/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
+      - ./deploy/docker/health:/usr/local/bin/health:ro
     healthcheck:
       test: ["CMD", "/usr/local/bin/health"]
       interval: 5s
@@ -198,7 +198,7 @@ services:
     ports:
       - "127.0.0.1:${PROMETHEUS_PORT:-9090}:9090"
     volumes:
-      - ./docker/monitoring/prometheus:/etc/prometheus:ro
+      - ./deploy/docker/monitoring/prometheus:/etc/prometheus:ro
       - prometheus-data:/prometheus
     restart: unless-stopped
 
@@ -216,8 +216,8 @@ services:
     ports:
       - "127.0.0.1:${GRAFANA_PORT:-3000}:3000"
     volumes:
-      - ./docker/monitoring/grafana/datasources:/etc/grafana/provisioning/datasources:ro
-      - ./docker/monitoring/grafana/dashboards:/etc/grafana/provisioning/dashboards:ro
+      - ./deploy/docker/monitoring/grafana/datasources:/etc/grafana/provisioning/datasources:ro
+      - ./deploy/docker/monitoring/grafana/dashboards:/etc/grafana/provisioning/dashboards:ro
     depends_on:
       - prometheus
     restart: unless-stopped
@@ -228,7 +228,7 @@ services:
     image: hereabouts-cli
     build:
       context: .
-      dockerfile: docker/Dockerfile
+      dockerfile: deploy/docker/Dockerfile
       target: cli
     profiles: ["cli"]
     environment: *world

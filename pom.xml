@@ -17,10 +17,10 @@
   </licenses>
 
   <modules>
-    <module>model</module>
-    <module>testkit</module>
+    <module>libs/model</module>
+    <module>tests/testkit</module>
     <module>schemas</module>
-    <module>runtime</module>
+    <module>libs/runtime</module>
     <module>mqtt-bridge</module>
     <module>resolver</module>
     <module>streams-router</module>
@@ -390,7 +390,7 @@
         <property><name>!quick</name></property>
       </activation>
       <modules>
-        <module>system-tests</module>
+        <module>tests/system</module>
       </modules>
     </profile>
     <profile>

@@ -72,7 +72,8 @@ def main(log_file):
     with open(log_file, "w", buffering=1, encoding="utf-8") as log:
         errors = follow(log)
 
-    reports = sorted(Path().glob("*/target/*-reports/TEST-*.xml"))
+    modules = [pom.parent for pattern in ("*/pom.xml", "*/*/pom.xml") for pom in Path().glob(pattern)]
+    reports = sorted(report for module in modules for report in module.glob("target/*-reports/TEST-*.xml"))
     suites = {report: ElementTree.parse(report).getroot() for report in reports}
     seconds = sorted(((float(suite.get("time")), suite.get("name")) for suite in suites.values()), reverse=True)
     if seconds:
@@ -101,7 +102,7 @@ def main(log_file):
         if causes:
             print("\nBUILD FAILED")
             show(causes[:MAX_MAVEN_LINES])
-    print(f"\nLogs: {os.path.relpath(log_file)}, */target/*-reports/")
+    print(f"\nLogs: {os.path.relpath(log_file)}, **/target/*-reports/")
     print(f"{passed} passed, {failed} failed, {skipped} skipped")
     return 1 if errors or failed else 0
 

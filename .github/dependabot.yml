@@ -30,6 +30,6 @@ updates:
         update-types: ["version-update:semver-major"]
 
   - package-ecosystem: npm
-    directory: /system-tests/src/test/clients
+    directory: /tests/system/src/test/clients
     schedule:
       interval: weekly

@@ -32,4 +32,5 @@ jobs:
           path: |
             target/verify
             */target/*-reports
-            system-tests/target/site/jacoco-aggregate
+            */*/target/*-reports
+            tests/system/target/site/jacoco-aggregate

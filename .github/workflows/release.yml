@@ -25,7 +25,7 @@ jobs:
           expect() {
             [ "$2" = "$version" ] || { echo "::error::$1 is '$2', but the tag is $GITHUB_REF_NAME"; status=1; }
           }
-          chart=helm/hereabouts/Chart.yaml
+          chart=deploy/helm/hereabouts/Chart.yaml
           expect "The version in pom.xml" "$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' pom.xml)"
           expect "The version in $chart" "$(sed -n 's/^version: //p' $chart)"
           expect "The appVersion in $chart" "$(sed -n 's/^appVersion: "\(.*\)"$/\1/p' $chart)"
@@ -75,7 +75,7 @@ jobs:
 
       - name: Build the image and start it as the chart does
         run: |
-          docker build --file docker/Dockerfile --target hereabouts --tag "$IMAGE:$VERSION" \
+          docker build --file deploy/docker/Dockerfile --target hereabouts --tag "$IMAGE:$VERSION" \
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
             --label "org.opencontainers.image.revision=$GITHUB_SHA" \
             --label "org.opencontainers.image.version=$VERSION" .
@@ -84,9 +84,9 @@ jobs:
 
       - name: Package the chart with the name of the image
         run: |
-          sed -i "s|^  repository: \"\"$|  repository: $IMAGE|" helm/hereabouts/values.yaml
-          cp LICENSE helm/hereabouts
-          helm package helm/hereabouts --destination "$RUNNER_TEMP"
+          sed -i "s|^  repository: \"\"$|  repository: $IMAGE|" deploy/helm/hereabouts/values.yaml
+          cp LICENSE deploy/helm/hereabouts
+          helm package deploy/helm/hereabouts --destination "$RUNNER_TEMP"
           helm template "$RUNNER_TEMP/hereabouts-$VERSION.tgz" \
             --set kafka.bootstrapServers=kafka:9092,security.existingSecret=security | grep -F "\"$IMAGE:$VERSION\""
 

@@ -37,6 +37,7 @@ jobs:
           path: |
             target/verify
             */target/*-reports
+            */*/target/*-reports
 
   docker:
     runs-on: ubuntu-24.04
@@ -49,7 +50,7 @@ jobs:
           java-version: 17
           cache: maven
       - run: ./verify docker
-      - run: docker/try
+      - run: deploy/docker/try
 
   helm:
     runs-on: ubuntu-24.04
@@ -71,3 +72,4 @@ jobs:
           path: |
             target/verify
             */target/*-reports
+            */*/target/*-reports

@@ -1,0 +1,51 @@
+{{- /* This file renders no object. It rejects values that the schema cannot reject with a helpful message. */}}
+
+{{- if not .Values.image.repository }}
+  {{- fail "image.repository is not set. Build deploy/docker/Dockerfile, push the image, and set its name." }}
+{{- end }}
+
+{{- if not .Values.kafka.bootstrapServers }}
+  {{- fail "kafka.bootstrapServers is not set. Set it to the host:port of your Kafka brokers." }}
+{{- end }}
+
+{{- if not (or .Values.security.existingSecret .Values.security.allowUnauthenticated) }}
+  {{- fail (cat "Without a security file, everybody who reaches MQTT or the console may read and change everything."
+      "Set security.existingSecret, or accept that with security.allowUnauthenticated=true.") }}
+{{- end }}
+
+{{- if and .Values.postgis.existingSecret (not .Values.postgis.url) }}
+  {{- fail "postgis.existingSecret is set, but postgis.url is not. Set the JDBC URL of your database." }}
+{{- end }}
+
+{{- range include "hereabouts.listeners" . | splitList "," }}
+  {{- if and (has . (list "tls" "secure-websocket")) (not $.Values.mqtt.tls.existingSecret) }}
+    {{- fail (printf "The listener %s needs a keystore. Set mqtt.tls.existingSecret." .) }}
+  {{- end }}
+{{- end }}
+
+{{- if .Values.console.enabled }}
+  {{- $settings := .Values.settings | default dict }}
+  {{- $needsProxyHeader := get $settings "mqtt.proxy-protocol" | toString | eq "true" }}
+  {{- $reachesEdge := and (has "tcp" .Values.mqtt.listeners) (not $needsProxyHeader) }}
+  {{- if not (or $reachesEdge (hasKey $settings "console.edge")) }}
+    {{- fail (cat "The console cannot reach the edges, because mqtt.listeners lacks tcp or mqtt.proxy-protocol is on."
+        "Add console.edge to settings, for example mqtts://mqtt.example.org:8883.") }}
+  {{- end }}
+  {{- if and .Values.console.ingress.enabled (not .Values.console.ingress.host) }}
+    {{- fail "console.ingress.host is not set. Set it to the host name of the console." }}
+  {{- end }}
+{{- end }}
+
+{{- /* The Services, probes and volumes depend on these settings, or a value of the chart sets them. */}}
+{{- $reserved := list "data" "edge.id" "edge.mode" "http.host" "http.port" "console.host" "console.port"
+    "mqtt.host" "mqtt.listeners" "mqtt.port" "mqtt.tls.port" "mqtt.websocket.port" "mqtt.websocket.secure-port"
+    "mqtt.tls.keystore" "mqtt.tls.keystore-password-file" "kafka.bootstrap-servers" "kafka.settings-file"
+    "security.file" "world.kind" "world.postgis.url" "world.postgis.user" "world.postgis.password"
+    "world.postgis.password-file" }}
+{{- range $name, $_ := .Values.settings }}
+  {{- if has $name $reserved }}
+    {{- fail (printf "settings must not contain %s, because the chart manages that setting. See values.yaml." $name) }}
+  {{- else if hasPrefix "hereabouts." $name }}
+    {{- fail (printf "settings contains %s. Remove the prefix from that name." $name) }}
+  {{- end }}
+{{- end }}

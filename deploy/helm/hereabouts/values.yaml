@@ -1,0 +1,144 @@
+# The guide to this chart is docs/guides/kubernetes.md in the repository and in the release archive of Hereabouts.
+
+image:
+  # The image that you have built from deploy/docker/Dockerfile. A published chart names the published image here.
+  repository: ""
+  # The default is the appVersion of the chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+kafka:
+  # Required: host:port,host:port
+  bootstrapServers: ""
+  # A Secret whose key client.properties contains Kafka client settings, such as those for SASL and TLS.
+  # All keys of the Secret are mounted in /etc/hereabouts/kafka.
+  existingSecret: ""
+
+postgis:
+  # A JDBC URL. Without one, the world model is stored in Kafka and loaded into memory.
+  url: ""
+  user: hereabouts
+  # A Secret with the user's password, and the key of that password.
+  existingSecret: ""
+  passwordKey: password
+
+security:
+  # A Secret whose key security.yaml is the security file of the edges and the console.
+  # All keys of the Secret are mounted in /etc/hereabouts/security.
+  existingSecret: ""
+  # Set this to install without a security file. Everybody who can reach a pod may then do everything.
+  allowUnauthenticated: false
+
+mqtt:
+  # The listeners for clients inside the cluster: tcp (1883), tls (8883), websocket (8000), secure-websocket (8443).
+  listeners: [tcp]
+  # A second Service, for clients outside the cluster.
+  external:
+    enabled: false
+    listeners: [tls]
+    type: LoadBalancer
+    annotations: {}
+    # "Local" preserves the addresses of clients. The edges limit failed logins by address.
+    externalTrafficPolicy: Local
+    loadBalancerSourceRanges: []
+  tls:
+    # A Secret whose key keystore.p12 contains the edges' key and certificate.
+    # All keys of the Secret are mounted in /etc/hereabouts/tls.
+    existingSecret: ""
+    # A Secret whose key "password" is the password of the keystore. The default is existingSecret.
+    passwordSecret: ""
+
+# Settings for all processes, by their names in docs/reference/configuration.md. A change restarts the pods.
+# In this chart, the default of topics.replication is 3.
+settings: {}
+
+# The contents of files, by file name. They are mounted in /etc/hereabouts/files, and a change restarts no pod.
+# The trackers read tracker.yaml, and the edges read devices.yaml.
+files: {}
+
+# In each of the following sections, keep the memory limit well above the heap size (-Xmx). A JVM also needs memory for
+# code, threads and network buffers. "env" is a list of further environment variables, as in a container.
+
+edge:
+  replicas: 2
+  javaOptions: -Xmx2g
+  resources:
+    requests: {cpu: 1, memory: 3Gi}
+    limits: {memory: 3Gi}
+  env: []
+
+router:
+  replicas: 2
+  javaOptions: -Xmx512m
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  env: []
+
+resolver:
+  replicas: 2
+  javaOptions: -Xmx1g
+  resources:
+    requests: {cpu: 250m, memory: 2Gi}
+    limits: {memory: 2Gi}
+  env: []
+
+tracker:
+  enabled: true
+  replicas: 2
+  javaOptions: -Xmx1g
+  resources:
+    requests: {cpu: 500m, memory: 2Gi}
+    limits: {memory: 2Gi}
+  env: []
+  # A volume for the state store. Without one, each new pod restores its state from Kafka.
+  persistence:
+    enabled: true
+    size: 10Gi
+    storageClass: ""
+
+# There is one console pod, because a console keeps its logins in memory.
+console:
+  enabled: true
+  javaOptions: -Xmx1g
+  resources:
+    requests: {cpu: 250m, memory: 1536Mi}
+    limits: {memory: 1536Mi}
+  env: []
+  ingress:
+    enabled: false
+    host: ""
+    className: ""
+    annotations: {}
+    # A Secret of type kubernetes.io/tls. Leave it empty if your ingress controller has a certificate for the host.
+    tlsSecret: ""
+
+# The Job that runs "hereabouts topics init" before each install and upgrade.
+topics:
+  javaOptions: -Xmx256m
+  resources:
+    requests: {cpu: 250m, memory: 512Mi}
+    limits: {memory: 512Mi}
+  env: []
+
+# The remaining values apply to all pods.
+
+podLabels: {}
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+# This is added to the chart's anti-affinity, which spreads the pods of each component over nodes and zones.
+affinity: {}
+priorityClassName: ""
+# An existing ServiceAccount. The pods do not use the Kubernetes API, so its token is not mounted.
+serviceAccountName: ""
+# 10001 is the user and the group of the image.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault

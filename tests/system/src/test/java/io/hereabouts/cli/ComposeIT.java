@@ -1,0 +1,275 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import io.hereabouts.launcher.Component;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.HaProxy;
+import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.yaml.snakeyaml.Yaml;
+
+/**
+ * Runs the services of docker-compose.yml without Docker. Each service has the command and the environment of that
+ * file, except for addresses and Kafka topic names. The edge is a process behind HAProxy, and the world is in PostGIS.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ComposeIT {
+
+    private static final Path ROOT = Path.of("../..").toAbsolutePath();
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String OLD_EDGE_ID = "edge-of-version-1";
+
+    private final Started started = new Started();
+    private final int httpPort = Ports.free();
+    private final Map<String, String> addresses = new HashMap<>();
+    private JsonNode services;
+    private Path directory;
+    private Path volume;
+    private Path idFile;
+    private int mqttPort;
+    private int websocketPort;
+
+    @BeforeAll
+    void up(@TempDir Path temporary) throws Exception {
+        directory = temporary.toRealPath();
+        volume = directory.resolve("volume");
+        idFile = Files.writeString(
+                Files.createDirectories(volume.resolve("1/hereabouts")).resolve("edge-id"), OLD_EDGE_ID);
+        // Jackson's YAML reader does not resolve anchors.
+        Object compose = new Yaml().load(Files.readString(ROOT.resolve("docker-compose.yml")));
+        services = new ObjectMapper().valueToTree(compose).path("services");
+        TestKafka kafka = started.add(TestKafka.shared());
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        addresses.put("kafka.bootstrap-servers", kafka.bootstrapServers());
+        addresses.put("topics.prefix", kafka.prefix());
+        addresses.put("world.postgis.url", database.url());
+        addresses.put("world.postgis.user", database.user());
+        addresses.put("world.postgis.password", database.password());
+        addresses.put("http.port", "0");
+        addresses.put("mqtt.host", "127.0.0.1");
+        cli(command("topics").split(" ", -1));
+
+        int tcp = Ports.free();
+        int websocket = Ports.free();
+        ChildProcess edge = started.add(
+                edge("first", Map.of("mqtt.port", tcp, "mqtt.websocket.port", websocket, "http.port", httpPort)));
+        cli("world", "generate");
+        Map<String, String> settings = new HashMap<>(addresses);
+        settings.put("data", directory.resolve("data").toString());
+        settings.put("tracker.file", mountedTrackerFile().toString());
+        for (String service : List.of("resolver", "router", "tracker")) {
+            started.add(Component.start(
+                    Component.Kind.valueOf(command(service).toUpperCase(Locale.ROOT)),
+                    Settings.load(Optional.empty(), settings, environment(service)),
+                    System.err::println));
+        }
+        awaitOutput(edge, "edge ready");
+        mqttPort = haproxy(tcp);
+        websocketPort = haproxy(websocket);
+    }
+
+    @AfterAll
+    void down() {
+        started.close();
+    }
+
+    @Test
+    void shouldServeTcpAndWebSocketAndStoreOnlyTheEdgeId() throws IOException {
+        assertThat(environment("edge")).containsEntry("HEREABOUTS_MQTT_HOST", "0.0.0.0");
+        try (MqttTestClient device = MqttTestClient.connected(mqttPort, "device");
+                MqttTestClient browser = MqttTestClient.builder(websocketPort, "browser")
+                        .configure(client ->
+                                client.webSocketConfig().serverPath("mqtt").applyWebSocketConfig())
+                        .build()
+                        .startSession(60)) {
+            browser.subscribe("lamp", MqttQos.AT_LEAST_ONCE);
+            device.blocking()
+                    .publish(MqttPackets.message("lamp", MqttQos.AT_LEAST_ONCE, "on")
+                            .extend()
+                            .retain(true)
+                            .build());
+
+            await().atMost(TIMEOUT).until(() -> browser.payloads().contains("on"));
+        }
+        try (Stream<Path> files = Files.walk(volume)) {
+            assertThat(files.filter(Files::isRegularFile)
+                            .filter(file -> !file.toString().endsWith(".lock")))
+                    .containsExactly(idFile);
+        }
+    }
+
+    @Test
+    void shouldKeepTheEdgeIdOfAnExistingVolume() {
+        assertThat(cli("edges", "list")).contains(OLD_EDGE_ID);
+    }
+
+    @Test
+    void shouldGiveANewContainerAFreeDirectoryAndARestartedOneItsPreviousDirectory() throws Exception {
+        String second = shellPrefix("second");
+        String third = shellPrefix("third");
+        String print = "printenv HEREABOUTS_DATA";
+
+        // The third container starts while the second holds its lock, and restarts after the second has exited.
+        String output = ShellCommand.run(
+                second + "bash -c '" + print + "; " + third + print + "; true'; " + third + print, volume, Map.of());
+
+        assertThat(output.lines())
+                .containsExactly(volume + "/2/hereabouts", volume + "/3/hereabouts", volume + "/3/hereabouts");
+    }
+
+    @Test
+    void shouldPassTheHealthCheckAndDoctorAndServeMetrics() throws Exception {
+        await().atMost(TIMEOUT).until(() -> new Http(httpPort).status("/health/ready") == 200);
+
+        assertThat(cli("doctor", "-p", String.valueOf(mqttPort)))
+                .containsPattern("ok +round trip")
+                .containsPattern("ok +tracker");
+        assertThat(new Http(httpPort).get("/metrics").body())
+                .containsPattern("hereabouts_edge_delivered_total\\{.*} [1-9]");
+    }
+
+    @Test
+    void shouldRunAClientExampleOnTheWorldInPostgis() throws Exception {
+        Path file = Files.writeString(directory.resolve("near.json"), TownNeighborhood.DESCRIPTOR);
+        String member = TownNeighborhood.member();
+
+        Command.Result example = Command.run(List.of(
+                "timeout",
+                "60",
+                "sh",
+                ROOT + "/docs/clients/mosquitto.sh",
+                String.valueOf(mqttPort),
+                file.toString(),
+                member));
+
+        assertThat(example.requireSuccess()).contains("got traffic/now", "entity:" + member);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepMqttClosedAndStopOnSigtermWhileWaitingForKafka() throws Exception {
+        int port = Ports.free();
+        try (ChildProcess edge = edge(
+                "waiting",
+                Map.of(
+                        "kafka.bootstrap-servers",
+                        "127.0.0.1:1",
+                        "kafka.start-timeout",
+                        "10m",
+                        "mqtt.port",
+                        port,
+                        "mqtt.websocket.port",
+                        0))) {
+            awaitOutput(edge, "Kafka at 127.0.0.1:1 does not answer");
+
+            assertThatThrownBy(() -> MqttTestClient.connected(port, "early"))
+                    .hasMessageContaining("Connection refused");
+            assertThat(edge.terminate(Duration.ofSeconds(30))).isEqualTo(ChildProcess.SIGTERM_EXIT_CODE);
+        }
+    }
+
+    private ChildProcess edge(String container, Map<String, ?> overrides) throws IOException {
+        Map<String, Object> settings = new HashMap<>(addresses);
+        settings.putAll(overrides);
+        return Jvm.of(container, Hereabouts.class)
+                .small(256)
+                .wrapper(entrypoint(container))
+                .workingDirectory(volume)
+                .arguments(command("edge"))
+                .arguments(options(settings).toArray())
+                .start();
+    }
+
+    /** Returns the edge's environment and wrapper script as a command prefix. Each container has its own /tmp. */
+    private List<String> entrypoint(String container) throws IOException {
+        List<String> words =
+                new ArrayList<>(List.of("env", "TMPDIR=" + Files.createDirectories(directory.resolve(container))));
+        environment("edge").forEach((name, value) -> words.add(name + "=" + value));
+        words.add(services.at("/edge/entrypoint/0").asText().replace("/opt/hereabouts", ROOT + "/docker"));
+        return words;
+    }
+
+    private String shellPrefix(String container) throws IOException {
+        return "\"" + String.join("\" \"", entrypoint(container)) + "\" ";
+    }
+
+    /** Returns the file on the host that the tracker's container sees as its tracker file. */
+    private Path mountedTrackerFile() {
+        String[] mount =
+                withDefaults(services.at("/tracker/volumes/0").asText()).split(":", -1);
+        Path inContainer = Path.of(environment("tracker").get("HEREABOUTS_TRACKER_FILE"));
+        return ROOT.resolve(mount[0]).resolve(Path.of(mount[1]).relativize(inContainer));
+    }
+
+    private static String withDefaults(String text) {
+        return text.replaceAll("\\$\\{HEREABOUTS_PARTITIONS.*}", "2").replaceAll("\\$\\{\\w+:-(.*?)}", "$1");
+    }
+
+    private String command(String service) {
+        return services.path(service).path("command").asText();
+    }
+
+    /** Returns a service's environment with two partitions, and the defaults of Compose's other variables. */
+    private Map<String, String> environment(String service) {
+        return services.path(service)
+                .path("environment")
+                .propertyStream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        variable -> withDefaults(variable.getValue().asText())));
+    }
+
+    private String cli(String... arguments) {
+        Map<String, String> settings = new HashMap<>(addresses);
+        settings.putAll(Map.of("world.kind", "postgis", "topics.partitions", "2"));
+        CommandResult result = CommandResult.of(arguments, options(settings).toArray(String[]::new));
+        assertThat(result.code()).as("%s", result).isZero();
+        return result.out();
+    }
+
+    private int haproxy(int backend) throws InterruptedException {
+        return started.add(HaProxy.start(HaProxy.Header.PROXY_V2, List.of(HaProxy.Backend.unchecked(backend))))
+                .port();
+    }
+
+    private static Stream<String> options(Map<String, ?> settings) {
+        return settings.entrySet().stream().map(setting -> "--set=" + setting.getKey() + "=" + setting.getValue());
+    }
+
+    private static void awaitOutput(ChildProcess process, String text) {
+        await().atMost(TIMEOUT).until(() -> process.output().contains(text) || !process.isAlive());
+        assertThat(process.output()).contains(text);
+    }
+}

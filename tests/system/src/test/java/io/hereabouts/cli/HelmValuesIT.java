@@ -1,0 +1,105 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.testkit.process.Command;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests which values the Helm chart rejects, and the properties of its pods that a local process cannot show. */
+@Tag("helm")
+class HelmValuesIT {
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    security.existingSecret=             | security.allowUnauthenticated=true
+                    image.repository=                    | image.repository is not set
+                    kafka.bootstrapServers=              | kafka.bootstrapServers is not set
+                    postgis.url=                         | postgis.url is not
+                    postgis.url=postgres://db            | pattern
+                    mqtt.tls.existingSecret=             | needs a keystore
+                    mqtt.listeners={tls}                 | Add console.edge
+                    mqtt.listeners={udp}                 | must be one of
+                    settings.mqtt\\.proxy-protocol=true  | Add console.edge
+                    settings.mqtt\\.port=1884            | must not contain mqtt.port
+                    settings.hereabouts\\.edge\\.id=a    | Remove the prefix
+                    settings.router.threads=2            | object
+                    console.ingress.host=                | console.ingress.host is not set
+                    edges.replicas=3                     | not allowed
+                    edge.replica=3                       | not allowed
+                    """)
+    void shouldRejectValues(String value, String message) {
+        Command.Result result = Chart.template(Chart.ALL_FEATURES, "--set=" + value);
+
+        assertThat(result.exitCode()).as(result.output()).isOne();
+        assertThat(result.output()).contains(message);
+    }
+
+    /** In a values file, a key whose entries are all commented out is null. */
+    @Test
+    void shouldAcceptNullForAMapAndStillReplicateThreeTimes() {
+        Command.Result result =
+                Chart.template(Chart.ALL_FEATURES, "--set=settings=null,files=null,podLabels=null,affinity=null");
+
+        assertThat(result.requireSuccess()).containsPattern("HEREABOUTS_TOPICS_REPLICATION\\s+value: \"3\"");
+    }
+
+    @Test
+    void shouldPassHelmsLinter() {
+        Command.run(List.of("helm", "lint", "--strict", Chart.DIRECTORY, Chart.ALL_FEATURES))
+                .requireSuccess();
+    }
+
+    @Test
+    void shouldAcceptTheValuesInTheGuide(@TempDir Path directory) throws IOException {
+        String guide = Files.readString(Chart.ROOT.resolve("docs/guides/kubernetes.md"));
+        // Each example adds to the examples before it.
+        List<String> options = new ArrayList<>();
+        for (Matcher example =
+                        Pattern.compile("(?s)```yaml\n(?!apiVersion)(.*?)```").matcher(guide);
+                example.find(); ) {
+            options.add("--values=" + Files.writeString(directory.resolve(options.size() + ".yaml"), example.group(1)));
+            Chart.template(options.toArray(String[]::new)).requireSuccess();
+        }
+        assertThat(options).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "edge, kafka security mqtt-tls mqtt-tls-password",
+        "router, kafka",
+        "resolver, kafka postgis",
+        "tracker, kafka postgis",
+        "console, kafka postgis security",
+        "topics, kafka"
+    })
+    void shouldConfineEachPod(String component, String secrets) throws IOException {
+        JsonNode pod = Chart.render(Chart.ALL_FEATURES).pod(component).path("spec");
+
+        assertThat(pod.findValuesAsText("secretName")).containsExactlyInAnyOrder(secrets.split(" ", -1));
+        assertThat(pod.at("/containers/0/securityContext/readOnlyRootFilesystem")
+                        .asBoolean())
+                .isTrue();
+        assertThat(pod.path("automountServiceAccountToken").asBoolean(true)).isFalse();
+        // Kubernetes would define HEREABOUTS_MQTT_PORT and HEREABOUTS_CONSOLE_PORT for the Services.
+        assertThat(pod.path("enableServiceLinks").asBoolean(true)).isFalse();
+        assertThat(Chart.ROOT.resolve("deploy/docker/Dockerfile"))
+                .content()
+                .contains("--uid %s --gid %s"
+                        .formatted(pod.at("/securityContext/runAsUser"), pod.at("/securityContext/runAsGroup")));
+    }
+}

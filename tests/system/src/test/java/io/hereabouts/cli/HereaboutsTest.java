@@ -1,0 +1,519 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.testkit.process.Background;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+class HereaboutsTest {
+
+    /** The pattern of the version line. The version number is known only if the classes come from the jar. */
+    private static final String VERSION = "(?m)^hereabouts (development build|\\d+\\.\\d+)";
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    private int run(String... args) {
+        CommandLine command = Hereabouts.commandLine();
+        command.setOut(new PrintWriter(out, true));
+        command.setErr(new PrintWriter(err, true));
+        return command.execute(args);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "nonsense|nonsense",
+                "sub|--topic",
+                "sub -t a/#/b|'#' at index 2",
+                "sub -t a -q 3|-q is 3, expected 0, 1 or 2",
+                "sub -t a --neighborhood no-such-file|--neighborhood no-such-file: cannot be read",
+                "sub -t a --for soon|'soon' is not a duration",
+                "pub -t a/+ -m x|'+' at index 2",
+                "pub -t a|-m=TEXT",
+                "pub -t a -m x -p 99999|-p is 99999, expected 1 to 65535",
+                "pub -t a -m x -k 70000|-k is 70000, expected 0 to 65535",
+                "pub -t a -m x --user-property y|--user-property y: expected NAME=VALUE",
+                "up --set router.threads=0|router.threads is 0",
+                "world list --set world.postgis.url=x|jdbc:postgresql",
+                "resolve - --set neighborhood.max-stages=0|0",
+                "sink -t # --to hereabouts.publications|the sink would write to its own input",
+                "sink -t # --to a/b|--to is 'a/b', expected 1 to 249 of",
+                "sink -t # --to a --registry http://r|--registry needs --format avro",
+                "sink -t # --to a --format avro --registry r:8081|--registry: expected a URL",
+                "sink -t # --to a --format avro --registry http://u:p@ss#x@r|in a password percent-encoded",
+                "sink -t # --to __consumer_offsets|is an internal topic of Kafka",
+                "source --from a --mapping ../../docs/examples/kafka-readings.json --since 2999-01-01T00:00Z|in the past",
+                "source --from hereabouts.dead-letters --mapping m|the source would read its own output",
+                "source --from a --mapping ../../docs/examples/kafka-readings.json --since 2024-03-01|01T00:00Z",
+                "replay --mapping m.json|FILE",
+                "replay a.csv|--mapping",
+                "replay a.csv --mapping no-such-file|--mapping no-such-file: cannot be read",
+                "world import|give exactly one of: files, --manifest or --sql",
+                "world import no-such-file|no such file",
+                "world import x --osm --category a|expected one of --category, --category-property, --osm and",
+                "world import x --osm-mapping no-such-file|--osm-mapping no-such-file: cannot be read",
+                "world import x --category a --lon x|--lon and --lat must be given together",
+                "world import x --category a --lon x --lat y --wkt z|give either --wkt, or --lon"
+                        + " and --lat, but not both",
+                "world import --manifest m --id-prefix p/|--id-prefix has no effect with --manifest",
+                "world validate --manifest m --wkt w|--wkt has no effect with --manifest",
+                "world import --manifest no-such-file --dry-run|cannot be read",
+                "world import --sql SELECT|--sql and --from-url must be given together",
+                "world import x --sql SELECT --from-url y|give exactly one of: files, --manifest or --sql",
+                "world import --sql SELECT --from-url mysql://x|--from-url is 'mysql://x', expected jdbc:postgresql://",
+                "world import --sql ; --from-url jdbc:postgresql://x/y|--sql: the query is empty",
+                "world import x --category a --delete-missing|--delete-missing needs --yes without a terminal",
+                "world delete|give exactly one of: ids, --category or --all",
+                "'world delete '|entity id is empty",
+                "world export --format shape|--format is 'shape', expected geojson or geojson-seq",
+                "world export --category /|--category: ",
+                "world validate x --manifest y|give exactly one of: files, --manifest or --sql",
+                "world validate no-such-file|no such file",
+                "demo --rate 0|--rate is 0",
+                "up --set http.port=70000|http.port is 70000, expected 0 to 65535",
+                "router --set router.threads=0|router.threads is 0",
+                "edge --set mqtt.port=-1|mqtt.port is '-1'",
+                "resolver --set nonsense=1|nonsense",
+                "explain --client c --entity e --topic a/#|topic",
+                "explain --client c --entity e --edge-http nowhere|--edge-http is 'nowhere', expected HOST:PORT",
+                "doctor -p 99999|-p is 99999, expected 1 to 65535",
+                "topics check --set topics.partitions=0|topics.partitions is 0",
+                "topics check --set topics.partitions=many --set mqtt.prot=1|topics.partitions is 'many': ",
+                "topics init --set topics.prefix=spatial/|topics.prefix is 'spatial/', expected only",
+                "topics plan --edge a/b|--edge: edge id 'a/b' is not",
+                "topics plan --principal alice|--principal is 'alice', expected",
+                "topics check --config no-such-file|no-such-file: cannot be read",
+                "perf route throughput --records 1 --rounds 0|--records is 1, expected 100 to 100000000; --rounds is 0",
+                "perf e2e publish --qos 2|--qos is 2, expected 0 to 1",
+                "perf e2e publish --kafka 127.0.0.1:1|--kafka and --mqtt belong together",
+                "perf e2e publish --plain nowhere|'nowhere' is not an address such as localhost:1883",
+                "perf e2e subscribe --entities 0|--entities is 0, expected 1 to 1000",
+                "perf world resolve --entities 999,10000 --queries 0|expected 1000 to 2000000; --queries is 0",
+                "perf world resolve --entities many|--entities",
+                "perf world resolve --postgis mysql://h/d?password=x|--postgis is 'mysql://h/d', expected jdbc:postgresql://",
+                "perf world resolve --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
+                        + " jdbc:postgresql://",
+                "perf world resolve --data no-such-directory|--data no-such-directory: no such directory",
+                "perf papers mapping --entities 0 --neighborhoods 0|--entities is 0, expected 1 to 100000; --neighborhoods is"
+                        + " 0",
+                "perf papers mapping --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
+                        + " jdbc:postgresql://",
+                "perf route index --pairs 1 --fan-outs 0|--pairs is 1, expected 1000 to 100000000; --fan-outs is 0",
+                "perf papers synthetic nothing|experiment 'nothing', expected one of rate, subscriptions, size, add-size",
+                "perf papers synthetic --rounds 1 --most 1|--rounds is 1, expected 2 to 100; --most is 1, expected 100 to 1000000",
+                "perf papers berlin --data no-such-directory|--data no-such-directory: no such directory",
+                "perf smoke --against no-such-file|no-such-file: cannot be read",
+                "perf compare no-such-file|Missing required parameter: 'AFTER'",
+                "overlay certificates no/name|edge id 'no/name'",
+                "edge --set field.uplink=mqtt://a|need edge.mode=field",
+                "perf papers mobility --brokers 3|expected some of 2,4,8,16,32",
+                "perf compare no-such-file no-such-file|no-such-file: cannot be read",
+            })
+    void shouldAnswerWrongUseWithOneLineAndExitCode2(String args, String expected) {
+        int code = run(args.isEmpty() ? new String[0] : args.split(" ", -1));
+
+        assertThat(code).isEqualTo(2);
+        assertThat(err.toString().strip().lines())
+                .singleElement()
+                .asString()
+                .startsWith("hereabouts: ")
+                .contains(expected);
+    }
+
+    @Test
+    void shouldExitWith1WhereNobodyListens() {
+        assertThat(run("pub", "-p", "1", "-t", "a", "-m", "x")).isEqualTo(1);
+        assertThat(err.toString().strip().lines()).singleElement().asString().contains("cannot connect to 127.0.0.1:1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"world resolve", "papers mapping"})
+    void shouldSayThatThereIsNoDatabaseServerWithoutShowingAPassword(String command) {
+        assertThat(run(("perf " + command + " --postgis jdbc:postgresql://127.0.0.1:1/d?user=u&password=secret")
+                        .split(" ", -1)))
+                .isEqualTo(1);
+        assertThat(err.toString().lines()).last().asString().contains("cannot create a database on 127.0.0.1:1");
+        assertThat(err.toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void shouldNotWaitForABrokerThatIsNotThere() {
+        assertThat(run("sub", "-p", "1", "-t", "a")).isEqualTo(1);
+        assertThat(err.toString()).contains("cannot connect to 127.0.0.1:1");
+    }
+
+    @Test
+    void shouldReadWithoutWritingAndWithoutKafka(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("world.geojson"),
+                """
+                {"type": "FeatureCollection", "features": [
+                  {"type": "Feature", "id": "a", "geometry": {"type": "Point", "coordinates": [1, 2]}},
+                  {"type": "Feature", "id": "b", "geometry": {"type": "Point", "coordinates": [1, 92]}}]}
+                """);
+        assertThat(run("world", "import", "--dry-run", file.toString(), "--category", "k/l", "--kafka", "127.0.0.1:1"))
+                .isZero();
+        assertThat(out.toString().lines().map(String::strip))
+                .containsExactly("1  k/l", "1 entity would be imported, with the id a", "1 feature refused");
+        assertThat(err.toString())
+                .contains("world.geojson, feature 2 (line 3, column 3), b: coordinate 1.0 92.0 is outside");
+
+        assertThat(run("world", "validate", file.toString())).isEqualTo(1);
+        assertThat(out.toString().lines()).last().isEqualTo("1 good, 1 bad");
+        assertThat(run("world", "validate", file.toString(), "--id", "none")).isEqualTo(1);
+        assertThat(out.toString().lines()).last().isEqualTo("0 good, 2 bad");
+    }
+
+    @Test
+    void shouldPrintUtf8WithoutALocale(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("roads.csv"), "id,lon,lat,is\na,1,2,stra\u00dfe\n");
+        try (ChildProcess process = Jvm.of("import", Hereabouts.class)
+                .wrapper(List.of("env", "LC_ALL=C"))
+                .arguments(
+                        "world",
+                        "import",
+                        "--dry-run",
+                        "--id=id",
+                        "--lon=lon",
+                        "--lat=lat",
+                        "--category-property=is",
+                        file)
+                .start()) {
+            assertThat(process.awaitExit(Duration.ofMinutes(2))).isZero();
+            assertThat(process.output()).contains("1  stra\u00dfe");
+        }
+    }
+
+    @Test
+    void shouldNameTheFormatAndWhatToInstallWithoutGdal(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("roads.gpkg"), "SQLite format 3");
+        try (ChildProcess process = Jvm.of("import", Hereabouts.class)
+                .wrapper(List.of("env", "PATH=" + directory))
+                .arguments("world", "import", "--dry-run", "--category=k", file)
+                .start()) {
+            assertThat(process.awaitExit(Duration.ofMinutes(2))).isEqualTo(2);
+            assertThat(process.output().lines())
+                    .singleElement()
+                    .asString()
+                    .contains("roads.gpkg is a GeoPackage", "ogr2ogr", "apt install gdal-bin");
+        }
+    }
+
+    @Test
+    void shouldNumberFeaturesWithoutIds(@TempDir Path directory) throws Exception {
+        String file = Files.writeString(directory.resolve("poles.csv"), "lon,lat\n1,2\n1,92\n3,4\n")
+                .toString();
+        String[] validate = {"world", "validate", "--lon=lon", "--lat=lat", file};
+
+        assertThat(CommandResult.of(validate).err())
+                .contains(
+                        "poles.csv: guessed --separator , --encoding UTF-8 --number-ids --id-prefix pole/ --category pole");
+        CommandResult numbered = CommandResult.of(validate, "--number-ids", "--id-prefix=pole/");
+        assertThat(numbered.out()).as(numbered.err()).contains("2 good, 1 bad");
+        assertThat(numbered.err()).contains("line 3, pole/2: ");
+        assertThat(CommandResult.of(validate, "--number-ids", "--id-prefix=").err())
+                .contains("need a prefix");
+        assertThat(CommandResult.of(validate, "--number-ids", "--id-prefix=p/", "--id=lon")
+                        .err())
+                .contains("not both");
+        assertThat(CommandResult.of(validate, file, "--number-ids", "--id-prefix=p/")
+                        .err())
+                .contains("--number-ids takes one file");
+    }
+
+    @Test
+    void shouldSayWhichOptionsAFormatTakes(@TempDir Path directory) throws Exception {
+        String csv = Files.writeString(directory.resolve("a.csv"), "a,b\n1,2\n").toString();
+        String json = Files.writeString(directory.resolve("a.json"), "{\"features\": []}")
+                .toString();
+
+        assertThat(run("world", "validate", csv)).isEqualTo(2);
+        assertThat(run("world", "validate", json, "--layer=a")).isEqualTo(2);
+        assertThat(err.toString())
+                .contains("The columns are: a, b. Name the columns of the geometry with --lon", "a.json has no layers");
+    }
+
+    @Test
+    void shouldReportWhatWasRepaired(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("bow.csv"),
+                "id;shape\nbow;POLYGON ((0 0, 1 1, 1 0, 0 1, 0 0))\nline;LINESTRING (1 1, 1 1)\n");
+        String[] dryRun = {
+            "world",
+            "import",
+            "--dry-run",
+            "--id",
+            "id",
+            "--wkt",
+            "shape",
+            "--separator",
+            ";",
+            "--category",
+            "k",
+            file.toString()
+        };
+        assertThat(run(dryRun)).isEqualTo(1);
+        assertThat(out.toString()).contains("--repair may fix the geometry of 2 refused features");
+        String[] repairing = Arrays.copyOf(dryRun, dryRun.length + 1);
+        repairing[dryRun.length] = "--repair";
+        assertThat(run(repairing)).isZero();
+        assertThat(out.toString())
+                .contains("1 entity would be imported (1 repaired)", "1 feature refused")
+                .containsOnlyOnce("--repair");
+        assertThat(err.toString())
+                .contains(
+                        "bow.csv, line 2, bow: Self-intersection at 0.5 0.5",
+                        "bow.csv, line 2, bow: repaired: Self-intersection at 0.5 0.5",
+                        "line: ");
+    }
+
+    @Test
+    void shouldWarnIfTheColumnNamesContradictLonAndLat(@TempDir Path directory) throws Exception {
+        String file = Files.writeString(directory.resolve("sites.csv"), "id,lon,Latitude\na,13,52\n")
+                .toString();
+
+        assertThat(run("world", "import", "--dry-run", file, "--lon", "lon", "--lat", "Latitude"))
+                .isZero();
+        assertThat(err.toString()).doesNotContain("warning");
+        assertThat(run("world", "import", "--dry-run", file, "--lon", "Latitude", "--lat", "lon"))
+                .isZero();
+        assertThat(err.toString()).contains("warning: --lon Latitude and --lat lon seem to be swapped");
+    }
+
+    @Test
+    void shouldReportADuplicateId(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("poles.csv"), "id,lon,lat,is\na,1,2,old\nb,1,2,k\na,3,4,new\na,3,4,new\n");
+        assertThat(run(
+                        "world",
+                        "import",
+                        "--dry-run",
+                        "--id",
+                        "id",
+                        "--lon",
+                        "lon",
+                        "--lat",
+                        "lat",
+                        "--category-property",
+                        "is",
+                        file.toString()))
+                .isZero();
+        assertThat(out.toString().lines().map(String::strip))
+                .containsExactly(
+                        "1  k",
+                        "1  new",
+                        "2 entities would be imported, with ids such as a",
+                        "2 features with a duplicate id; the last feature of each id is used");
+        assertThat(err.toString())
+                .containsOnlyOnce("duplicate id")
+                .contains("poles.csv, line 4, a: duplicate id; this feature replaces the earlier one");
+    }
+
+    @Test
+    void shouldSummarizeAnImportOnOneScreenAndCountEachIdOnce(@TempDir Path directory) throws Exception {
+        StringBuilder rows = new StringBuilder("id,lon,lat,is\n");
+        for (int i = 0; i < 3_000; i++) {
+            rows.append("%d,1,%d,top%d/sub%d\n".formatted(i, i < 100 ? 99 : 2, Math.min(i % 50, 20), i % 100));
+        }
+        String file = Files.writeString(directory.resolve("many.csv"), rows).toString();
+        String options = " --id id --lon lon --lat lat --category-property is " + file;
+
+        assertThat(run(("world import --dry-run" + options + " " + file).split(" ", -1)))
+                .isZero();
+
+        assertThat((err.toString() + out).lines()).hasSizeLessThanOrEqualTo(24);
+        assertThat(out.toString().lines().map(String::strip))
+                .startsWith("1740  top20", "58  top0")
+                .contains(
+                        "...  --json lists all 100 categories",
+                        "2900 entities would be imported, with ids such as 100");
+
+        assertThat(run(("world validate" + options).split(" ", -1))).isEqualTo(1);
+        assertThat(err.toString()).contains("many.csv, line 101, 99: ");
+    }
+
+    @Test
+    void shouldShowHelpAndVersion() {
+        assertThat(run("--help")).isZero();
+        assertThat(run("sub", "--help")).isZero();
+        assertThat(run("--version")).isZero();
+        assertThat(out.toString())
+                .contains("Usage: hereabouts", "--neighborhood")
+                .containsPattern(VERSION);
+    }
+
+    @Test
+    void shouldShowTheVersionAfterASubcommand() {
+        assertThat(run("world", "list", "--version")).isZero();
+        assertThat(out.toString()).containsPattern(VERSION);
+    }
+
+    @Test
+    void shouldHaveHelpForEveryCommand() {
+        List<CommandLine> commands = new ArrayList<>(List.of(Hereabouts.commandLine()));
+        for (int i = 0; i < commands.size(); i++) {
+            CommandLine command = commands.get(i);
+            assertThat(command.getCommandSpec().optionsMap())
+                    .as(command.getCommandSpec().qualifiedName())
+                    .containsKey("--help");
+            commands.addAll(command.getSubcommands().values());
+        }
+    }
+
+    @Test
+    void shouldHashAPasswordThatIsNotAnArgument() {
+        InputStream before = System.in;
+        try {
+            System.setIn(new ByteArrayInputStream("secret\nmore\n".getBytes(StandardCharsets.UTF_8)));
+            assertThat(run("password")).isZero();
+            assertThat(out.toString()).startsWith("$argon2id$v=19$").doesNotContain("secret");
+            System.setIn(new ByteArrayInputStream(new byte[0]));
+            assertThat(run("password")).isEqualTo(2);
+            assertThat(err.toString()).contains("the password is empty");
+            assertThat(run("password", "secret")).isEqualTo(2);
+        } finally {
+            System.setIn(before);
+        }
+    }
+
+    @Test
+    void shouldFailIfSubEndsBeforeItsSuback() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<Integer> code = Background.supply(
+                    () -> run("sub", "-t", "a", "-p", String.valueOf(server.getLocalPort()), "--for", "2s"));
+            try (Socket client = server.accept()) {
+                assertThat(client.getInputStream().read()).as("CONNECT").isEqualTo(0x10);
+                client.getOutputStream().write(new byte[] {0x20, 3, 0, 0, 0}); // CONNACK
+
+                assertThat(code.get()).isEqualTo(1);
+            }
+        }
+        assertThat(err.toString()).contains("not subscribed", "no SUBACK");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"edge", "up"})
+    void shouldCheckTheMqttPortBeforeKafka(String command, @TempDir Path data) throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            int port = taken.getLocalPort();
+
+            assertThat(run(
+                            command,
+                            "--kafka",
+                            "127.0.0.1:1",
+                            "--set",
+                            "kafka.start-timeout=1s",
+                            "--set",
+                            "data=" + data,
+                            "--set",
+                            "http.port=0",
+                            "--set",
+                            "mqtt.port=" + port))
+                    .isEqualTo(1);
+            assertThat(err.toString()).contains("cannot listen on 127.0.0.1:" + port, "set mqtt.port");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"up,security.file", "up,devices.file", "edge,security.file"})
+    void shouldListTheProblemsOfAFileByLineBeforeKafka(String command, String setting, @TempDir Path data)
+            throws Exception {
+        String known = setting.equals("security.file") ? "users" : "publish";
+        Path file = Files.writeString(data.resolve("file.yaml"), "typo: 1\n" + known + ": 2\n");
+
+        assertThat(run(
+                        command,
+                        "--kafka=127.0.0.1:1",
+                        "--set=kafka.start-timeout=1s",
+                        "--set=data=" + data,
+                        "--set=http.port=0",
+                        "--set=mqtt.port=0",
+                        "--set=" + setting + "=" + file))
+                .isEqualTo(1);
+        assertThat(err.toString().lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).endsWith(setting + " " + file + ": 2 problems:"),
+                        line -> assertThat(line).startsWith("  line 1: typo: unknown key"),
+                        line -> assertThat(line).startsWith("  line 2: " + known + ": expected a"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pub -p 1 -t a -m x",
+                "sub -p 1 -t a",
+                "world list --kafka 127.0.0.1:1",
+                "state a --console http://127.0.0.1:1"
+            })
+    void shouldSuggestUpIfALocalAddressRefusesTheConnection(String command) {
+        assertThat(run(command.split(" ", -1))).isEqualTo(1);
+        assertThat(err.toString()).contains("'hereabouts up'");
+    }
+
+    @Test
+    void shouldNameTheFailedCheckForEachCheckThatDoctorSkips() {
+        assertThat(run("doctor", "--kafka", "127.0.0.1:1", "-p", "1")).isEqualTo(1);
+        assertThat(out.toString().lines().filter(line -> line.startsWith("skipped")))
+                .hasSize(7)
+                .allMatch(line -> line.endsWith("the check 'kafka' has failed"));
+    }
+
+    @Test
+    void shouldSayWhatUpIsStarting(@TempDir Path data) throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(run(
+                            "up",
+                            "--set",
+                            "data=" + data,
+                            "--set",
+                            "http.port=0",
+                            "--set",
+                            "mqtt.port=0",
+                            "--set",
+                            "kafka.port=" + taken.getLocalPort()))
+                    .isEqualTo(1);
+        }
+        assertThat(err.toString()).startsWith("starting Kafka");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "world list --set world.kind=postgis"
+                        + " --set world.postgis.url=jdbc:postgresql://127.0.0.1:1/a?password=hunter2",
+                "world import --category a --sql x --from-url postgres://ann:hunter2@db/a",
+                "world list --form-url jdbc:postgresql://db/a?password=hunter2",
+                "world list world.postgis.password=hunter2",
+                "world list --pasword hunter2",
+                "world list --set kafka.bootstrap-servers=ann:hunter2@kafka:9092",
+                "edge --set edge.mode=field --set edge.id=a --set field.uplink=tcp://edge?password=hunter2"
+            })
+    void shouldNotPrintSecretsInErrors(String line) {
+        assertThat(run(line.split(" ", -1))).isNotZero();
+        assertThat(err.toString()).startsWith("hereabouts: ").doesNotContain("hunter2");
+    }
+}

@@ -1,0 +1,169 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the archive that {@code -Prelease} builds. The tar.gz is unpacked, linked into the PATH and run without Maven.
+ */
+@Tag("release")
+class ReleaseIT {
+
+    private static final String VERSION =
+            Objects.requireNonNull(System.getProperty("hereabouts.release"), "the test needs -Prelease");
+
+    @TempDir
+    static Path directory;
+
+    private static Path home;
+
+    @BeforeAll
+    static void install() throws Exception {
+        Path archive =
+                Path.of("../../cli/target", "hereabouts-" + VERSION + ".tar.gz").toAbsolutePath();
+        home = directory.resolve("with space").resolve("hereabouts-" + VERSION);
+        ShellCommand.run(
+                """
+                mkdir path 'with space' && tar -xzf "$ARCHIVE" -C 'with space' \
+                && ln -s "$PWD"/with*/*/bin/hereabouts $(type -P bash dirname readlink sed wc mv rm touch) path""",
+                directory,
+                Map.of("ARCHIVE", archive.toString()));
+    }
+
+    @Test
+    void shouldRunTheStackWithoutBenchmarkLibraries() throws Exception {
+        String output = run("HEREABOUTS_JAVA_OPTS=-XshowSettings:properties hereabouts demo --for 3s");
+
+        assertThat(output).contains("all invariants hold");
+        List<Path> classPath = jars().filter(jar -> output.contains("/" + home.relativize(jar)))
+                .toList();
+        assertThat(classPath).contains(home.resolve("lib/hereabouts-cli-" + VERSION + ".jar"));
+        for (Path jar : classPath) {
+            assertThat(entries(jar).stream().filter(name -> name.matches(".*/(jmh|xchart|vectorgraphics2d|jfree)/")))
+                    .as("%s", jar)
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void shouldRunABenchmarkOfJmh() throws Exception {
+        assertThat(run("hereabouts --help")).containsPattern("\n +perf ");
+        assertThat(
+                        run(
+                                "hereabouts perf route index --pairs 1000 --fan-outs 10 --filter-sizes 100 --rounds 1 --heap 256"))
+                .contains("FilterIndex");
+    }
+
+    @Test
+    void shouldHaveItsVersionAndExamples() throws Exception {
+        assertThat(run("hereabouts --version")).contains("hereabouts " + VERSION + "\n");
+        assertThat(run("hereabouts world import --dry-run --manifest examples/town.world.json"))
+                .contains("entities would be imported");
+    }
+
+    @Test
+    void shouldCompleteCommandsAndOptions() throws Exception {
+        assertThat(completions("wo")).containsExactly("world");
+        assertThat(completions("sub --neighborhood")).contains("--neighborhood-id");
+        assertThat(completions("perf ch")).containsExactly("chaos");
+        assertThat(completions("world import --he")).contains("--help");
+    }
+
+    @Test
+    void shouldHaveAUnitThatStartsItsScript() throws IOException {
+        assertThat(home.resolve("systemd/hereabouts@.service"))
+                .content()
+                .contains("ExecStart=/opt/hereabouts/bin/hereabouts %i");
+        assertThat(home.resolve("bin/hereabouts")).hasSameTextualContentAs(Path.of("../..", "hereabouts"));
+    }
+
+    @Test
+    void shouldListEveryJarInTheSbom() throws Exception {
+        JsonNode sbom =
+                new ObjectMapper().readTree(home.resolve("sbom.cdx.json").toFile());
+
+        assertThat(sbom.path("bomFormat").asText()).isEqualTo("CycloneDX");
+        List<String> hashes = sbom.path("components").findValuesAsText("content");
+        List<Path> libraries = libraries();
+        for (Path jar : libraries) {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
+            assertThat(hashes.contains(HexFormat.of().formatHex(hash)))
+                    .as("%s", jar)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void shouldHaveTheLicenseOfEveryLibrary() throws IOException {
+        String list = Files.readString(home.resolve("licenses/THIRD-PARTY.txt"));
+
+        for (Path jar : libraries()) {
+            assertThat(list).contains(":" + jar.getFileName().toString().replaceFirst("-\\d.*", "") + ":");
+        }
+        Matcher licenses = Pattern.compile("(?m)(?:^ +|\\G )\\(([^)]+)\\)").matcher(list);
+        assertThat(licenses.results()
+                        .map(found -> found.group(1).replaceFirst(" WITH .*", ""))
+                        .distinct())
+                .as("licenses; their spellings and texts are named in the profile release of pom.xml")
+                .contains("Apache-2.0", "LGPL-2.1-only")
+                .filteredOn(license -> !license.equals("Public Domain"))
+                .allSatisfy(license -> assertThat(home.resolve("licenses/" + license + ".txt"))
+                        .content()
+                        .hasSizeGreaterThan(500));
+    }
+
+    private static List<String> completions(String words) throws Exception {
+        return run("""
+                . completion/hereabouts.bash
+                COMP_LINE='hereabouts %s'; COMP_WORDS=($COMP_LINE); COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+                _complete_hereabouts 2>/dev/null; printf '%%s\\n' "${COMPREPLY[@]}"
+                """
+                        .formatted(words))
+                .lines()
+                .toList();
+    }
+
+    private static String run(String line) throws Exception {
+        return ShellCommand.run(
+                line, home, Map.of("PATH", directory.resolve("path").toString()));
+    }
+
+    private static List<Path> libraries() throws IOException {
+        List<Path> libraries = jars().filter(
+                        jar -> !jar.getFileName().toString().startsWith("hereabouts-"))
+                .toList();
+        assertThat(libraries).hasSizeGreaterThan(100);
+        return libraries;
+    }
+
+    private static Stream<Path> jars() throws IOException {
+        try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
+            return files.filter(Files::isRegularFile).toList().stream();
+        }
+    }
+
+    private static List<String> entries(Path zip) throws IOException {
+        try (ZipFile file = new ZipFile(zip.toFile())) {
+            return file.stream().map(ZipEntry::getName).toList();
+        }
+    }
+}

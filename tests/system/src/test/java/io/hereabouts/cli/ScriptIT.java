@@ -1,0 +1,124 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.Jvm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the shell scripts. The script {@code hereabouts} runs without the product's classes here, so the JVM only
+ * prints its flags and exits.
+ */
+class ScriptIT {
+
+    private static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
+    private static final String PARALLEL = "-XX:+UseParallelGC";
+
+    @TempDir
+    Path home;
+
+    @BeforeEach
+    void install() throws IOException {
+        Files.copy(
+                Path.of("../..", "hereabouts"),
+                Files.createDirectory(home.resolve("bin")).resolve("hereabouts"));
+        Files.createDirectories(home.resolve("lib/perf"));
+    }
+
+    @Test
+    void shouldOptimizeForThroughputUnlessTheWorkIsSmall() throws IOException {
+        String small = Files.write(home.resolve("small file"), new byte[1_000]).toString();
+        String large = Files.write(home.resolve("large"), new byte[1_000_000]).toString();
+
+        assertThat(flags("", "pub")).contains(C1_ONLY, "-XX:+UseSerialGC");
+        assertThat(flags("", "world", "import", small, "--id", "id")).contains(C1_ONLY);
+        assertThat(List.of(
+                        flags("", "up"),
+                        flags("", "world", "import", small, large),
+                        flags("", "world", "import", "--manifest", small),
+                        flags("", "world", "import", "--config", small, "--sql=select")))
+                .allSatisfy(flags -> assertThat(flags)
+                        .contains(PARALLEL, "-XX:MaxInlineLevel=9")
+                        .doesNotContain(C1_ONLY));
+    }
+
+    @Test
+    void shouldExitWhenTheHeapIsExhaustedWhateverOptionsTheUserAdds() {
+        assertThat(flags("-Xmx64m", "edge")).contains("-XX:+ExitOnOutOfMemoryError");
+    }
+
+    @Test
+    void shouldLetTheUserOverrideCollectorCompilerAndHeap() {
+        assertThat(flags("-XX:+UseG1GC -XX:TieredStopAtLevel=4 -Xmx64m", "pub"))
+                .contains("-XX:+UseG1GC", "-XX:TieredStopAtLevel=4", "-XX:MaxHeapSize=67108864");
+        assertThat(flags("-XX:+UseTransparentHugePages -XX:+UseGCOverheadLimit", "router"))
+                .contains(PARALLEL);
+    }
+
+    @Test
+    void shouldKeepTheBenchmarksOffTheClassPathOfServers() throws IOException {
+        String jmh =
+                Files.createFile(home.resolve("lib/perf/jmh.jar")).toRealPath().toString();
+
+        assertThat(flags("-XshowSettings:properties", "perf", "smoke")).contains(jmh);
+        assertThat(flags("-XshowSettings:properties", "edge", "--config", "perf"))
+                .doesNotContain(jmh);
+    }
+
+    @Test
+    void shouldSayInOneLineWhatVerifyNeedsBesidesJavaAndMaven() throws Exception {
+        Files.copy(Path.of("../..", "verify"), home.resolve("verify"));
+        ShellCommand.run(
+                "ln -s $(type -P bash dirname readlink) bin && cd bin && ln -s bash java && ln -s bash mvn",
+                home,
+                Map.of());
+
+        try (ShellCommand run = new ShellCommand(
+                "bash verify", home, Map.of("PATH", home.resolve("bin").toString()))) {
+            assertThat(run.awaitExit()).isOne();
+            assertThat(run.output())
+                    .hasLineCount(1)
+                    .contains("apt-get install", " npm", " gdal-bin", " mosquitto-clients", " chromium-driver")
+                    .doesNotContain("maven", "jdk");
+        }
+    }
+
+    /**
+     * This needs its own test because the script ignores a failed training run, and continues without a class data
+     * archive.
+     */
+    @Test
+    @Tag("slow")
+    void shouldCompleteTheTrainingRunWithoutServers() throws InterruptedException {
+        try (ChildProcess run = Jvm.of("training", TrainingRun.class).small(256).start()) {
+            assertThat(run.awaitExit(Duration.ofMinutes(1))).isZero();
+            assertThat(run.output()).contains("1 entity would be imported", "cannot connect to 127.0.0.1:1");
+        }
+    }
+
+    private List<String> flags(String options, String... arguments) {
+        List<String> command =
+                new ArrayList<>(List.of("bash", home.resolve("bin/hereabouts").toString()));
+        command.addAll(List.of(arguments));
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "HEREABOUTS_JAVA_OPTS",
+                options + " -XX:+PrintCommandLineFlags");
+        String output = Command.run(command, environment).output();
+        assertThat(output).contains("Could not find or load main class");
+        return List.of(output.split("\\s+"));
+    }
+}

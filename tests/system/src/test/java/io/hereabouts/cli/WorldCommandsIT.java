@@ -1,0 +1,302 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.launcher.WorldSource;
+import io.hereabouts.resolver.world.WorldChange;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands that import, change and query the world model in sequence, as a user would. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
+class WorldCommandsIT {
+
+    private Path directory = Path.of("");
+    private EmbeddedStack stack;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        SampleWorld.write(directory);
+        Map<String, String> settings =
+                Map.of("data", directory.resolve("data").toString(), "kafka.port", "0", "mqtt.port", "0");
+        stack = EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry());
+    }
+
+    @AfterAll
+    void stop() {
+        stack.close();
+    }
+
+    @Test
+    @Order(20)
+    void shouldImportWhatIsGoodAndReportWhatIsNot() throws Exception {
+        CommandResult imported =
+                kafka("world", "import", path("world.geojson"), "--category-property", "kind", "--json");
+
+        assertThat(imported.code()).as(imported.err()).isZero();
+        JsonNode summary = imported.json();
+        assertThat(summary.path("entities").asInt()).isEqualTo(3);
+        assertThat(summary.path("bad").asInt()).isEqualTo(1);
+        assertThat(imported.err()).contains("Self-intersection");
+
+        assertThat(kafka("world", "list", "--json").json().path("detector").asInt())
+                .isEqualTo(2);
+        assertThat(kafka("world", "list", "--category", "zone").out()).contains("z1");
+        assertThat(kafka("world", "list", "--category", "zones").err())
+                .contains("warning: no entity has the category 'zones' (did you mean 'zone'?)");
+        assertThat(kafka("world", "import", path("none.geojson"), "--category", "a")
+                        .code())
+                .isEqualTo(2);
+    }
+
+    @Test
+    @Order(21)
+    void shouldDeleteWhatIsNoLongerInTheSource() throws Exception {
+        Path full = poles("pole/", "1", "2", "3");
+        Path less = poles("pole/", "2");
+        assertThat(kafka("world", "import", full.toString(), "--category", "pole")
+                        .code())
+                .isZero();
+        CommandResult preview = kafka(
+                "world",
+                "import",
+                less.toString(),
+                "--category",
+                "mast",
+                "--id-prefix",
+                "pole/",
+                "--id",
+                "n",
+                "--delete-missing",
+                "--dry-run",
+                "--json");
+        assertThat(preview.code()).as(preview.err()).isZero();
+        assertThat(preview.err()).contains("2 entities of this source no longer in the input: pole/1, pole/3");
+        assertThat(preview.json().path("missing").asInt()).isEqualTo(2);
+        assertThat(preview.json().path("deleted").asInt()).isZero();
+        assertThat(kafka("world", "list", "--category", "pole").out().lines()).hasSize(3);
+
+        StackSettings settings = Settings.load(Optional.empty(), Map.of(), Map.of());
+        try (WorldSource world = WorldSource.open(settings, stack.wiring(), Duration.ofSeconds(60))) {
+            long before = world.world().version();
+            CommandResult deleted = kafka(
+                    "world",
+                    "import",
+                    less.toString(),
+                    "--category",
+                    "mast",
+                    "--id-prefix",
+                    "pole/",
+                    "--id",
+                    "n",
+                    "--delete-missing",
+                    "--yes");
+            assertThat(deleted.code()).as(deleted.err()).isZero();
+            assertThat(deleted.out()).contains("2 of 2 missing entities deleted");
+            assertThat(world.world().awaitChanges(before, Duration.ofSeconds(60)))
+                    .as("one version")
+                    .extracting(WorldChange::size)
+                    .containsExactly(3);
+        }
+        assertThat(kafka("world", "list", "--category", "pole").out()).isEmpty();
+        assertThat(kafka("world", "list", "--category", "mast").out()).contains("pole/2");
+        assertThat(kafka("world", "list", "--json").json().path("detector").asInt())
+                .isEqualTo(2);
+
+        // Without an id prefix, the categories determine which entities count as missing.
+        assertThat(kafka(
+                                "world",
+                                "import",
+                                poles("x", "9").toString(),
+                                "--category",
+                                "mast",
+                                "--delete-missing",
+                                "--yes")
+                        .out())
+                .contains("1 of 1 missing entities deleted");
+    }
+
+    @Test
+    @Order(21)
+    void shouldNeitherImportNorDeleteIfOgr2ogrFailsMidway() throws Exception {
+        String utm =
+                """
+                {"type": "FeatureCollection", "crs": {"type": "name", "properties": {"name": "EPSG:23033"}},
+                 "features": [
+                  {"type": "Feature", "geometry": {"type": "Point", "coordinates": [390000, 5820000]}},
+                  {"type": "Feature", "geometry": {"type": "Point", "coordinates": [%s, 5820000]}},
+                  {"type": "Feature", "geometry": {"type": "Point", "coordinates": [392000, 5820000]}}]}""";
+        Path file = Files.writeString(directory.resolve("wells.geojson"), utm.formatted("391000"));
+        String[] wells = {"world", "import", file.toString(), "--number-ids", "--id-prefix=well/", "--delete-missing"};
+        String servers = "--kafka=" + stack.kafkaServers();
+        assertThat(CommandResult.of(wells, "--yes", "--category=well/old", servers)
+                        .code())
+                .isZero();
+
+        Files.writeString(file, utm.formatted("1e30"));
+        assertUsage(CommandResult.of(wells, "--yes", "--category=well/new", servers), "GDAL cannot read it: ");
+
+        assertThat(kafka("world", "list", "--category", "well").out().lines())
+                .containsExactly("well/1  well/old  Point", "well/2  well/old  Point", "well/3  well/old  Point");
+    }
+
+    @Test
+    @Order(22)
+    void shouldCheckCountAndExportTheWorld() throws Exception {
+        CommandResult valid = kafka("world", "validate", "--json");
+        assertThat(valid.code()).as(valid.out() + valid.err()).isZero();
+        JsonNode stats = kafka("world", "stats", "--json").json();
+        assertThat(valid.json().path("good").asLong())
+                .isPositive()
+                .isEqualTo(stats.path("entities").asLong());
+        assertThat(stats.path("byCategory").path("detector").asInt()).isEqualTo(2);
+        assertThat(stats.path("byGeometryType").path("Polygon").asInt()).isEqualTo(1);
+        assertThat(kafka("world", "stats").out()).contains(" entities, ", " bounding box (west, south, east, north) ");
+
+        assertThat(kafka("world", "list", "--category", "detector", "--json").out())
+                .contains("\"properties\":{\"kind\":\"detector\"}");
+
+        Path file = directory.resolve("export.geojson.gz");
+        assertThat(kafka("world", "export", "-o", file.toString()).code()).isZero();
+        String exported = kafka("world", "export", "--format", "geojson-seq").out();
+        assertThat(kafka("world", "export", "--category", "detector").out())
+                .containsSubsequence("\"id\":\"d1\"", "\"id\":\"d2\"")
+                .doesNotContain("z1");
+        CommandResult again = kafka(
+                "world", "import", file.toString(), "--category-property", "categories", "--delete-missing", "--yes");
+        assertThat(again.code()).as(again.err()).isZero();
+        assertThat(again.out()).contains("0 of 0 missing entities deleted");
+        assertThat(kafka("world", "export", "--format", "geojson-seq").out())
+                .isNotEmpty()
+                .isEqualTo(exported);
+    }
+
+    @Test
+    @Order(23)
+    void shouldFailToExportWhereNothingCanBeWritten() {
+        PrintWriter closed = new PrintWriter(new StringWriter());
+        closed.close();
+        StringWriter err = new StringWriter();
+        int code = Hereabouts.commandLine()
+                .setOut(closed)
+                .setErr(new PrintWriter(err, true))
+                .execute("world", "export", "--kafka", stack.kafkaServers());
+        assertThat(code).isEqualTo(1);
+        assertThat(err.toString()).contains("standard output cannot be written").doesNotContain("exported");
+    }
+
+    @Test
+    @Order(23)
+    void shouldDeleteAllThatIsNamedOrNothing() throws Exception {
+        kafka("world", "import", poles("mast/", "1", "2", "3").toString(), "--category", "tall");
+        String file = Files.writeString(directory.resolve("ids.txt"), "mast/1\nmast/2\n")
+                .toString();
+
+        assertUsage(
+                kafka("world", "delete", "mast/9", "mast/1", "mast/8"),
+                "nothing is deleted, because the world does not have mast/8, mast/9");
+        assertThat(kafka("world", "delete", "mast/1", "--dry-run").out()).contains("1 entity would be deleted");
+        assertThat(kafka("world", "list", "--category", "tall").out().lines()).hasSize(3);
+
+        CommandResult deleted = kafka("world", "delete", "@" + file, "mast/3", "--json");
+        assertThat(deleted.code()).as(deleted.err()).isZero();
+        assertThat(deleted.json().path("entities").asInt()).isEqualTo(3);
+        assertThat(kafka("world", "list", "--category", "tall").out()).isEmpty();
+    }
+
+    @Test
+    @Order(70)
+    void shouldDeleteACategoryAndThenAllAfterAPreview() throws Exception {
+        kafka("world", "import", poles("oak/", "1", "2").toString(), "--category", "tree/oak");
+        kafka("world", "import", poles("top/", "1").toString(), "--category", "treetop");
+
+        CommandResult preview = kafka("world", "delete", "--category", "tree", "--dry-run");
+        assertThat(preview.err().lines()).containsExactly("        2  tree/oak", "2 entities: oak/1, oak/2");
+        assertThat(preview.out()).contains("2 entities would be deleted");
+        assertUsage(kafka("world", "delete", "--category", "tree"), "--category needs --yes");
+        assertUsage(kafka("world", "delete", "--all"), "--all needs --yes");
+        assertUsage(
+                kafka("world", "delete", "oak/1", "--all", "--yes"), "give exactly one of: ids, --category or --all");
+        assertUsage(kafka("world", "delete", "--yes"), "give exactly one of: ids, --category or --all");
+        assertUsage(kafka("world", "delete", "--category", "trees", "--yes"), "no entity has the category trees");
+
+        assertThat(kafka("world", "delete", "--category", "tree", "--yes").out())
+                .contains("2 entities deleted");
+        assertThat(kafka("world", "list").out()).contains("treetop").doesNotContain("tree/oak");
+
+        assertThat(kafka("world", "delete", "--all", "--yes").code()).isZero();
+        assertThat(kafka("world", "stats", "--json").json().path("entities").asInt(-1))
+                .isZero();
+        assertThat(kafka("world", "delete", "--all", "--yes").out()).startsWith("0 entities deleted");
+    }
+
+    private Path poles(String prefix, String... numbers) throws Exception {
+        StringBuilder lines = new StringBuilder();
+        for (String number : numbers) {
+            lines.append("{\"type\": \"Feature\", \"id\": \"" + prefix + number + "\", \"properties\": {\"n\": "
+                    + number + "}, \"geometry\": {\"type\": \"Point\", \"coordinates\": [10, " + number + "]}}\n");
+        }
+        return Files.writeString(directory.resolve("poles" + numbers.length + prefix.length() + ".geojson"), lines);
+    }
+
+    @Test
+    @Order(30)
+    void shouldResolve() throws Exception {
+        assertThat(kafka("resolve", path("near.json")).out()).contains("stage 0: 1 entity, selected", "  d1");
+        assertThat(kafka("resolve", path("near.json"), "--json")
+                        .json()
+                        .path("selected")
+                        .toString())
+                .isEqualTo("[\"d1\"]");
+        JsonNode geoJson = kafka("resolve", path("near.json"), "--geojson").json();
+        assertThat(geoJson.path("features").path(0).path("id").asText()).isEqualTo("d1");
+        assertThat(geoJson.at("/features/0/properties/kind").asText()).isEqualTo("detector");
+
+        CommandResult unknown = kafka("resolve", path("unknown.json"));
+        assertThat(unknown.code()).isEqualTo(2);
+        assertThat(unknown.err()).contains("$.stages[0].references", "z9");
+    }
+
+    @Test
+    @Order(60)
+    void shouldImportTheTownOfTheDocumentation() throws Exception {
+        CommandResult imported =
+                kafka("world", "import", "--manifest", "../../docs/examples/town.world.json", "--json");
+        assertThat(imported.json().path("entities").asInt()).as(imported.err()).isEqualTo(21);
+    }
+
+    private static void assertUsage(CommandResult result, String why) {
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err()).contains(why);
+    }
+
+    private CommandResult kafka(String... args) {
+        return CommandResult.of(args, "--kafka", stack.kafkaServers());
+    }
+
+    private String path(String name) {
+        return directory.resolve(name).toString();
+    }
+}

@@ -1,0 +1,104 @@
+package io.hereabouts.system;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.replay.Mapping;
+import io.hereabouts.replay.PaceClock;
+import io.hereabouts.replay.Replay;
+import io.hereabouts.replay.ReplayConfig;
+import io.hereabouts.replay.ReplayProgress;
+import io.hereabouts.replay.kafka.KafkaPublicationSink;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.process.Background;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.locationtech.jts.geom.util.GeometryFixer;
+
+/** Reads and replays the data set of Austin's buses, bus stops and council districts. */
+final class Austin {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String HEADER = "vehicle_id,timestamp,speed,route_id,trip_id,latitude,longitude,trip_headsign";
+
+    private Austin() {}
+
+    /**
+     * Replays rows of the bus positions in the background. The CSV file and the mapping are written to
+     * {@code directory}.
+     */
+    static CompletableFuture<Void> replay(
+            List<String[]> rows, int qos, KafkaConnection kafka, TopicCatalogue topics, Path directory)
+            throws Exception {
+        Path file = Files.write(
+                Files.createTempFile(directory, "buses", ".csv"),
+                Stream.concat(Stream.of(HEADER), rows.stream().map(row -> String.join(",", row)))
+                        .toList());
+        ObjectNode json = (ObjectNode)
+                JSON.readTree(Path.of("../../docs/examples/austin-buses.json").toFile());
+        Mapping mapping = Mapping.load(Files.writeString(
+                directory.resolve("mapping.json"), json.put("qos", qos).toString()));
+        return Background.run(() -> {
+            try (KafkaPublicationSink sink = KafkaPublicationSink.open(kafka, topics)) {
+                Replay.run(
+                        ReplayConfig.of(List.of(file), mapping),
+                        sink,
+                        PaceClock.SYSTEM,
+                        ReplayProgress.SILENT,
+                        new SimpleMeterRegistry());
+            } catch (Exception e) {
+                throw new CompletionException(e);
+            }
+        });
+    }
+
+    /**
+     * Returns the longitude of a stop. Columns are counted from the end, because the stop's name may contain a comma.
+     */
+    static String lon(String[] stop) {
+        return stop[stop.length - 1];
+    }
+
+    static String lat(String[] stop) {
+        return stop[stop.length - 2];
+    }
+
+    static List<PhysicalEntity> districts(Path file) throws IOException {
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+            return JSON.readTree(in)
+                    .path("features")
+                    .valueStream()
+                    .map(feature -> new PhysicalEntity(
+                            EntityId.of("district/"
+                                    + feature.at("/properties/council_district").asText()),
+                            GeometryFixer.fix(GeometryCodec.readGeoJson(feature.path("geometry"))),
+                            new TreeSet<>(Set.of(Category.of("district")))))
+                    .toList();
+        }
+    }
+
+    static List<String[]> rows(Path file) throws IOException {
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .skip(1)
+                    .map(line -> line.split(",", -1))
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,880 @@
+package io.hereabouts.system;
+
+import static io.hereabouts.system.FieldStack.QOS_1;
+import static io.hereabouts.system.FieldStack.TIMEOUT;
+import static io.hereabouts.system.FieldStack.awaitPayloads;
+import static io.hereabouts.system.FieldStack.awaitStatus;
+import static io.hereabouts.system.FieldStack.awaitUplink;
+import static io.hereabouts.system.FieldStack.numbered;
+import static io.hereabouts.system.FieldStack.overlay;
+import static io.hereabouts.system.FieldStack.publish;
+import static io.hereabouts.system.FieldStack.subscribe;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.security.PasswordHash;
+import io.hereabouts.field.FieldEdge;
+import io.hereabouts.field.FieldStatus;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.resolver.world.ChangeSet;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.kafka.WillHeader;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.EdgeKeystore;
+import io.hereabouts.testkit.process.FaultProxy;
+import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Ports;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests field edges on the loopback address: alone, with an uplink, and as a group of two. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class FieldEdgeIT {
+    private static final String PARIS = "POINT (2.36 48.88)";
+    private static final String IN_PARIS = "CIRCLE (2.36 48.88, 1000)";
+    private static final long HOUR = 3_600;
+
+    @TempDir
+    static Path directory;
+
+    private FieldStack stack;
+    private FaultProxy radio;
+    private int west;
+    private long uploads;
+
+    @BeforeAll
+    void startStack() throws Exception {
+        stack = new FieldStack(directory);
+        radio = stack.kafka.proxy;
+        west = stack.kafka.west.port();
+    }
+
+    @AfterEach
+    void stopEdges() {
+        stack.reset();
+    }
+
+    @AfterAll
+    void stopStack() {
+        stack.close();
+    }
+
+    @Test
+    void shouldServeItsClientsWhileCutOffAndCatchUpBothWays() throws Exception {
+        FieldEdge bus = stack.launch("bus", stack.uplink());
+        awaitUplink(bus, true);
+        MqttTestClient office = stack.subscriber(west, "bus/#");
+        MqttTestClient depot = stack.client(west, "depot");
+        MqttTestClient sensor = stack.client(bus.port(), "sensor");
+        MqttTestClient plain = stack.subscriber(bus.port(), "bus/#");
+        MqttTestClient zone = stack.subscriber(bus.port(), "zone", "neighborhood", TwoEdges.neighborhood());
+        MqttTestClient fenced =
+                stack.subscriber(bus.port(), "warning", "geofence", IN_PARIS, "content-filter", "payload != 0");
+        MqttTestClient located = stack.subscriber(bus.port(), "alert");
+        located.publish("hereabouts/location", QOS_1, PARIS);
+        depot.publish("zone", QOS_1, "live", "entity", TwoEdges.neighbor());
+        awaitPayloads(zone, "live");
+
+        radio.cut();
+        awaitUplink(bus, false);
+        long before = System.currentTimeMillis();
+        publish(sensor, "bus/7", numbered("", 50));
+        long after = System.currentTimeMillis();
+        sensor.publish("zone", QOS_1, "outside", "entity", "bus/7");
+        sensor.publish("zone", QOS_1, "local", "entity", TwoEdges.neighbor());
+        for (MqttTestClient from : List.of(sensor, depot)) {
+            from.publish("warning", QOS_1, "0", "entity", "e", "location", PARIS);
+            from.publish("warning", QOS_1, "1", "entity", "e", "location", "POINT (2.5 48.88)");
+            from.publish("warning", QOS_1, "2", "entity", "e", "location", PARIS);
+            from.publish("alert", QOS_1, "far", "entity", "e", "geofence", "CIRCLE (8 50, 1000)");
+            from.publish("alert", QOS_1, "near", "entity", "e", "geofence", IN_PARIS);
+        }
+        depot.publish("zone", QOS_1, "missed", "entity", TwoEdges.neighbor());
+        awaitPayloads(plain, numbered("", 50));
+        awaitPayloads(zone, "live", "local");
+        assertThat(subscribe(sensor, "zone", "neighborhood", TwoEdges.neighborhood()))
+                .isEqualTo(Ack.granted(1));
+        assertThat(subscribe(
+                                sensor,
+                                "zone",
+                                "neighborhood",
+                                TwoEdges.CITY.oneStageDescriptor().replaceAll("\\s", ""))
+                        .code())
+                .isEqualTo(0x97);
+        assertThat(subscribe(
+                                sensor,
+                                "zone",
+                                "neighborhood",
+                                "{\"stages\":[{\"references\":[\"zone/1\"],\"moving\":true}]}")
+                        .code())
+                .isEqualTo(0x83);
+        assertThat(subscribe(sensor, "zone", "geofence", "ENTITY (zone/1)").code())
+                .isEqualTo(0x83);
+        assertThat(office.payloads()).isEmpty();
+
+        radio.restore();
+        awaitPayloads(office, numbered("", 50));
+        awaitPayloads(zone, "live", "local", "missed");
+        awaitPayloads(fenced, "2", "2");
+        awaitPayloads(located, "near", "near");
+        assertThat(fenced.received())
+                .map(each -> MqttPackets.propertyValue(each, "location"))
+                .containsOnly(PARIS);
+        assertThat(located.received())
+                .map(each -> MqttPackets.propertyValue(each, "geofence"))
+                .containsOnly(IN_PARIS);
+        awaitStatus(bus, status -> status.journal().backlog() == 0);
+        assertThat(plain.payloads()).isEqualTo(numbered("", 50));
+        assertThat(inKafka("bus/7")).hasSize(50).allSatisfy(each -> assertThat(each.getEventTime())
+                .isBetween(before, after));
+    }
+
+    @Test
+    void shouldSendLocalAndDownloadedRetainedMessagesBeforeLiveOnes() throws Exception {
+        FieldEdge tram = stack.launch("tram", stack.uplink());
+        awaitUplink(tram, true);
+        MqttTestClient depot = stack.client(west, "depot");
+        numbered("", 20).forEach(each -> retain(depot, "stop/" + each, each));
+        retain(stack.client(tram.port(), "first"), "stop/next", "replaced");
+        retain(stack.client(tram.port(), "second"), "stop/next", "local");
+
+        MqttTestClient display = stack.subscriber(tram.port(), "stop/#");
+        display.publish("stop/next", MqttQos.AT_MOST_ONCE, "live");
+
+        await().atMost(TIMEOUT).until(() -> display.payloads().contains("live"));
+        assertThat(display.payloads())
+                .hasSize(22)
+                .containsAll(numbered("", 20))
+                .contains("local")
+                .endsWith("live");
+    }
+
+    @Test
+    void shouldSendTheRestOfTheRetainedMessagesAfterARestart() throws Exception {
+        FieldEdge tram = stack.launch("restarted");
+        MqttTestClient publisher = stack.client(tram.port(), "publisher");
+        numbered("", 2_000).stream()
+                .map(each -> MqttPackets.message("stop/" + each, QOS_1, each)
+                        .extend()
+                        .retain(true)
+                        .build())
+                .map(publisher::publishAsync)
+                .toList()
+                .forEach(CompletableFuture::join);
+        try (RawMqtt display = RawMqtt.withSession(tram.port(), "display")) {
+            display.subscribe(new byte[0], "stop/#", 1);
+            assertThat(display.granted(1)).containsExactly(1);
+            display.receiveQos1();
+        }
+        tram.close();
+
+        try (MqttTestClient display =
+                MqttTestClient.create(stack.launch("restarted").port(), "display")) {
+            assertThat(display.resumeSession(0)).isTrue();
+            display.publish("stop/next", QOS_1, "live");
+
+            await().atMost(TIMEOUT).until(() -> display.payloads().contains("live"));
+            assertThat(display.payloads().size()).isEqualTo(2_001);
+        }
+    }
+
+    private static void retain(MqttTestClient client, String topic, String payload) {
+        client.blocking()
+                .publish(MqttPackets.message(topic, QOS_1, payload)
+                        .extend()
+                        .retain(true)
+                        .build());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldPassTheLargestPublishThroughJournalOverlayAndUplink() throws Exception {
+        int one = Ports.free();
+        int other = Ports.free();
+        FieldEdge gateway = stack.launch("large-gateway", overlay(one, other, stack.uplink()));
+        FieldEdge peer = stack.launch("large-peer", overlay(other, one));
+        awaitUplink(gateway, true);
+        String payload = "x".repeat(1_799_950);
+        MqttTestClient office = stack.subscriber(west, "large/up");
+
+        retain(stack.client(peer.port(), "camera"), "large/up", payload);
+        retain(office, "large/down", payload);
+
+        for (MqttTestClient each : List.of(office, stack.subscriber(peer.port(), "large/down"))) {
+            await().atMost(TIMEOUT).until(() -> each.payloads().equals(List.of(payload)));
+        }
+    }
+
+    @Test
+    void shouldApplyDeviceRulesAndDateWhatArrivesLate() throws Exception {
+        Clock anHourAgo = Clock.offset(Clock.systemUTC(), Duration.ofHours(-1));
+        FieldEdge van = stack.launch(anHourAgo, "van", stack.uplink(), "devices.file=../../docs/examples/devices.yaml");
+        MqttTestClient office = stack.subscriber(west, "tele/#");
+        MqttTestClient local = stack.subscriber(van.port(), "tele/#");
+        long before = anHourAgo.millis();
+
+        local.publish("tele/plug/SENSOR", QOS_1, "late");
+
+        awaitPayloads(office, "late");
+        awaitPayloads(local, "late");
+        assertThat(MqttPackets.propertyValues(office.received().element(), "entity"))
+                .containsExactly("sensor/plug");
+        assertThat(Instant.parse(MqttPackets.propertyValue(office.received().element(), "event-time"))
+                        .toEpochMilli())
+                .isBetween(before, anHourAgo.millis());
+        assertThat(MqttPackets.propertyValues(local.received().element(), "event-time"))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldDeliverWarningsWhoseIdsARelayHasGuessedOrCopied() throws Exception {
+        FieldEdge ship = stack.launch("ship", stack.uplink());
+        awaitUplink(ship, true);
+        MqttTestClient bridge = stack.subscriber(ship.port(), "sea/#");
+        MqttTestClient spy = stack.subscriber(west, "chart");
+        MqttTestClient coastGuard = stack.client(west, "coast-guard");
+        MqttTestClient relay = stack.client(west, "$field/pirate");
+        coastGuard
+                .blocking()
+                .publish(MqttPackets.message("chart", QOS_1, "reef", "entity", "e")
+                        .extend()
+                        .retain(true)
+                        .build());
+        awaitPayloads(spy, "reef");
+        BigInteger seen = new BigInteger(publicationIds(spy).get(0), 16);
+        List<String> chosen = IntStream.range(0, 6)
+                .mapToObj(i -> "%032x".formatted(seen.add(BigInteger.valueOf(i))))
+                .toList();
+        chosen.forEach(id -> assertThat(upload(relay, forged("sea/chat").setPublicationId(id)))
+                .isEqualTo(Ack.SUCCESS));
+        await().until(() -> bridge.received().size() == 6);
+
+        publish(coastGuard, "sea/warning", numbered("storm", 5));
+
+        await().untilAsserted(() -> assertThat(bridge.payloads()).containsAll(numbered("storm", 5)));
+        awaitPayloads(stack.subscriber(ship.port(), "chart"), "reef");
+        assertThat(publicationIds(bridge)).doesNotHaveDuplicates().doesNotContainAnyElementsOf(chosen);
+    }
+
+    @Test
+    void shouldShowOneIdOnBoardAndAshoreThatNoOtherRelayCanCopy() throws Exception {
+        MqttTestClient ashore = stack.subscriber(west, "ferry");
+        MqttTestClient onBoard =
+                stack.subscriber(stack.launch("ferry", stack.uplink()).port(), "ferry");
+        publish(onBoard, "ferry", List.of("mayday"));
+        awaitPayloads(onBoard, "mayday");
+        awaitPayloads(ashore, "mayday");
+        String id = publicationIds(onBoard).get(0);
+
+        upload(stack.client(west, "$field/pirate"), forged("ferry").setPublicationId(id));
+
+        awaitPayloads(ashore, "mayday", "forged");
+        assertThat(publicationIds(ashore)).startsWith(id).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldStripTheUserPropertiesThatARelayForges() {
+        MqttTestClient office = stack.subscriber(west, "forgery");
+        List<UserProperty> properties = List.of(
+                new UserProperty("entity", "police/1"),
+                new UserProperty("kafka-topic", "audit"),
+                new UserProperty("location", PARIS),
+                new UserProperty("geofence", IN_PARIS),
+                new UserProperty("event-time", "2024-03-01T12:00:00Z"),
+                new UserProperty("event-time", "1999-03-01T12:00:00Z"),
+                new UserProperty("replayed", "true"),
+                new UserProperty("replayed", "false"),
+                new UserProperty("detect", "enter depot"),
+                new UserProperty("line", "M41"));
+
+        upload(stack.client(west, "$field/pirate"), forged("forgery").setUserProperties(properties));
+
+        awaitPayloads(office, "forged");
+        assertThat(office.received().element().getUserProperties().asList())
+                .map(each -> each.getName() + "=" + each.getValue())
+                .containsExactly(
+                        "event-time=2024-03-01T12:00:00Z",
+                        "replayed=true",
+                        "line=M41",
+                        "entity=pirate/1",
+                        "publication-id=" + publicationIds(office).get(0));
+    }
+
+    @Test
+    void shouldAuthorizeAnUploadBeforeParsingItsGeofence() {
+        MqttTestClient relay = stack.client(west, "$field/pirate");
+
+        assertThat(upload(relay, forged("hereabouts/in/x").setGeofence("POLYGON ("))
+                        .code())
+                .isEqualTo(0x87);
+        assertThat(upload(relay, forged("allowed").setGeofence("POLYGON (")).code())
+                .isEqualTo(0x83);
+    }
+
+    @Test
+    void shouldRefuseUploadsThatNoPublishCouldHaveCaused() {
+        MqttTestClient office = stack.subscriber(west, "odd/#");
+        MqttTestClient relay = stack.client(west, "$field/pirate");
+
+        assertThat(Stream.of(
+                        forged("odd/".repeat(10_000)).setRetain(true),
+                        forged("odd").setEdge(""),
+                        forged("odd").setPublisher("x".repeat(100_000)),
+                        forged("odd").setEventTime(Long.MIN_VALUE),
+                        forged("odd").setPayloadFormatIndicator(7)))
+                .map(each -> upload(relay, each).code())
+                .containsOnly(0x83);
+        assertThat(upload(relay, forged("$hereabouts/events/forged/silent")).code())
+                .isEqualTo(0x90);
+        assertThat(upload(relay, forged("odd"))).isEqualTo(Ack.SUCCESS);
+        awaitPayloads(office, "forged");
+    }
+
+    private static Publication.Builder forged(String topic) {
+        return Publication.newBuilder()
+                .setTopic(topic)
+                .setPublicationId("id")
+                .setPublisher("somebody")
+                .setEdge("pirate")
+                .setQos(1)
+                .setRetain(false)
+                .setEventTime(System.currentTimeMillis())
+                .setUserProperties(List.of())
+                .setPayload(UTF_8.encode("forged"));
+    }
+
+    private Ack upload(MqttTestClient relay, Publication.Builder publication) {
+        RelayedPublication relayed = RelayedPublication.newBuilder()
+                .setEpoch(1)
+                .setSequence(++uploads)
+                .setKey("pirate/1")
+                .setPublication(ByteBuffer.wrap(Framing.encode(publication.build())))
+                .build();
+        return relay.publishAsync(Mqtt5Publish.builder()
+                        .topic(UplinkProtocol.TOPIC)
+                        .qos(QOS_1)
+                        .payload(Framing.encode(relayed))
+                        .build())
+                .join();
+    }
+
+    private static List<String> publicationIds(MqttTestClient client) {
+        return client.received().stream()
+                .flatMap(each -> MqttPackets.propertyValues(each, "publication-id").stream())
+                .toList();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldLoseOnlyTheDamagedMessageOfABacklogAndReportIt() throws Exception {
+        MqttTestClient office = stack.subscriber(west, "damaged");
+        List<String> expected = new ArrayList<>(numbered("reading-", 300));
+        FieldEdge before = stack.launch("damaged");
+        MqttTestClient offline =
+                stack.add(MqttTestClient.create(before.port(), "offline")).startSession(HOUR);
+        offline.subscribe("damaged", QOS_1);
+        offline.disconnect();
+        publish(stack.client(before.port(), "sensor"), "damaged", expected);
+        before.close();
+        flipBitInWriteAheadLog("damaged", expected.remove(9));
+
+        radio.cut();
+        FieldEdge after = stack.launch("damaged", stack.uplink());
+        publish(stack.client(after.port(), "sensor"), "damaged", List.of("later"));
+        expected.add("later");
+        radio.restore();
+
+        awaitPayloads(office, expected);
+        MqttTestClient resumed = stack.add(MqttTestClient.create(after.port(), "offline"));
+        assertThat(resumed.resumeSession(HOUR)).isTrue();
+        awaitPayloads(resumed, expected);
+        awaitStatus(after, status -> status.journal().backlog() == 0);
+        assertThat(after.status().journal().damage()).singleElement().satisfies(damage -> assertThat(damage.report())
+                .contains("299 of at least 300"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldUploadFromAPeerWhatTheDamagedJournalOfAGatewayHasLost() throws Exception {
+        int one = Ports.free();
+        int other = Ports.free();
+        MqttTestClient office = stack.subscriber(west, "convoy");
+        FieldEdge origin = stack.launch("origin", overlay(one, other));
+        FieldEdge courier = stack.launch("courier", overlay(other, one));
+        publish(stack.client(origin.port(), "sensor"), "convoy", numbered("reading-", 20));
+        awaitStatus(courier, status -> status.journal().backlog() == 20);
+        origin.close();
+        courier.close();
+        flipBitInWriteAheadLog("courier", "reading-9");
+
+        stack.launch("courier", overlay(other, one, stack.uplink()));
+        await().atMost(TIMEOUT).until(() -> office.received().size() == 19);
+        FieldEdge returned = stack.launch("origin", overlay(one, other));
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(office.payloads()).containsAll(numbered("reading-", 20)));
+        awaitStatus(returned, status -> status.journal().backlog() == 0);
+        assertThat(Set.copyOf(publicationIds(office))).hasSize(20);
+    }
+
+    private static void flipBitInWriteAheadLog(String edge, String payload) throws IOException {
+        try (var logs = Files.newDirectoryStream(directory.resolve(edge).resolve("field/journal"), "*.log")) {
+            Path log = logs.iterator().next();
+            byte[] bytes = Files.readAllBytes(log);
+            bytes[new String(bytes, ISO_8859_1).indexOf(payload)] ^= 1;
+            Files.write(log, bytes);
+        }
+    }
+
+    private List<Publication> inKafka(String topic) {
+        List<byte[]> values = new ArrayList<>();
+        TopicReader.readAll(stack.kafka.kafka, stack.kafka.topics.publications(), record -> values.add(record.value()));
+        List<Publication> found = new ArrayList<>();
+        for (byte[] value : values) {
+            try {
+                found.add(Framing.decode(value, Publication.class));
+            } catch (UndecodableException e) {
+                throw new AssertionError(e);
+            }
+        }
+        return found.stream().filter(each -> each.getTopic().equals(topic)).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"replicate", "mft"})
+    @Tag("slow")
+    void shouldLetAClientMoveBetweenTwoEdgesWithWhatItMissed(String protocol) throws Exception {
+        int one = Ports.free();
+        int other = Ports.free();
+        FieldEdge a =
+                stack.launch(protocol + "-a", overlay(one, other, "overlay.protocol=" + protocol, stack.uplink()));
+        FieldEdge b = stack.launch(protocol + "-b", overlay(other, one, "overlay.protocol=" + protocol));
+        awaitStatus(b, status -> !status.overlay().links().isEmpty());
+        MqttTestClient atA = stack.client(a.port(), "a");
+        MqttTestClient atB = stack.client(b.port(), "b");
+        MqttTestClient stays = stack.subscriber(b.port(), "move");
+        MqttTestClient first =
+                stack.add(MqttTestClient.create(a.port(), "walker")).startSession(HOUR);
+        first.subscribe("move", QOS_1, "content-filter", "topic != ''");
+        awaitRoute(atA, b, "ping-b");
+        awaitRoute(atB, a, "ping-a");
+        publish(atB, "move", List.of("before"));
+        awaitPayloads(first, "before");
+        first.disconnect();
+        publish(atA, "move", numbered("missed", 20));
+        await().until(() -> stays.received().size() == 21);
+
+        MqttTestClient second = stack.add(MqttTestClient.create(b.port(), "walker"));
+        assertThat(second.resumeSession(HOUR)).isTrue();
+        awaitPayloads(second, numbered("missed", 20));
+        MqttTestClient third = stack.add(MqttTestClient.create(a.port(), "walker"));
+        assertThat(third.resumeSession(HOUR)).isTrue();
+        assertThat(second.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x8E);
+        publish(atB, "move", List.of("after"));
+        await().until(() -> third.payloads().contains("after"));
+        // Messages that were in flight during the move may arrive again, as after any reconnect.
+        assertThat(third.payloads()).doesNotContain("before").doesNotHaveDuplicates();
+
+        if (protocol.equals("replicate")) {
+            awaitStatus(
+                    b,
+                    status -> status.journal().backlog() == 0
+                            && !status.overlay().gateways().isEmpty());
+            assertThat(inKafka("move")).hasSize(22);
+            MqttTestClient zone = stack.subscriber(b.port(), "zone", "neighborhood", TwoEdges.neighborhood());
+            stack.client(west, "depot").publish("zone", QOS_1, "by the gateway", "entity", TwoEdges.neighbor());
+            awaitPayloads(zone, "by the gateway");
+            assertThat(stays.payloads()).hasSize(22);
+        }
+    }
+
+    /**
+     * Waits until publications from the client reach the other field edge. This is needed because a SUBACK does not
+     * wait for the group. Links preserve order, so all earlier subscriptions have then propagated too.
+     */
+    private void awaitRoute(MqttTestClient from, FieldEdge to, String topic) {
+        MqttTestClient probe = stack.subscriber(to.port(), topic);
+        await().atMost(TIMEOUT).until(() -> {
+            from.publish(topic, QOS_1, "");
+            return !probe.received().isEmpty();
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepBacklogSessionsRetainedMessagesAndMembersOverAKillWhileCutOff() throws Exception {
+        Path descriptor = Files.writeString(directory.resolve("zone.json"), TwoEdges.neighborhood());
+        MqttTestClient office = stack.subscriber(west, "kill/#");
+        ChildProcess first = stack.add(ComponentMain.start(
+                "edge", stack.settings("kill", stack.uplink(), "field.neighborhoods=" + descriptor)));
+        Http http = new Http(first.port("http"));
+        await().atMost(TIMEOUT).until(() -> http.get(FieldStatus.PATH).body().contains("\"neighborhoods\":1"));
+        radio.cut();
+        MqttTestClient offline =
+                stack.add(MqttTestClient.create(first.port("mqtt"), "offline")).startSession(HOUR);
+        offline.subscribe("kill/n", MqttQos.EXACTLY_ONCE);
+        offline.disconnect();
+        MqttTestClient sensor = stack.client(first.port("mqtt"), "sensor");
+        sensor.blocking()
+                .publish(MqttPackets.message("kill/r", MqttQos.EXACTLY_ONCE, "state", "entity", "bus/7")
+                        .extend()
+                        .retain(true)
+                        .build());
+        publish(sensor, "kill/n", numbered("", 300));
+
+        first.kill();
+        ChildProcess second = stack.add(first.restart());
+
+        MqttTestClient resumed = stack.add(MqttTestClient.create(second.port("mqtt"), "offline"));
+        assertThat(resumed.resumeSession(HOUR)).isTrue();
+        awaitPayloads(resumed, numbered("", 300));
+        assertThat(new Http(second.port("http")).get(FieldStatus.PATH).body()).contains("\"damage\":[]");
+        awaitPayloads(stack.subscriber(second.port("mqtt"), "kill/r"), "state");
+        assertThat(subscribe(resumed, "any", "neighborhood", TwoEdges.neighborhood()))
+                .isEqualTo(Ack.granted(1));
+        radio.restore();
+        awaitPayloads(
+                office,
+                Stream.concat(Stream.of("state"), numbered("", 300).stream()).toList());
+        awaitPayloads(stack.subscriber(west, "kill/r"), "state");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void shouldDeliverABacklogOfTwelveWhenTheUplinkGoesSilentAfterTwo(boolean sameEdgeReturns) throws Exception {
+        String topic = "silent/" + sameEdgeReturns;
+        FaultProxy toWest = stack.add(FaultProxy.to("127.0.0.1", west));
+        toWest.cut();
+        radio.cut();
+        FieldEdge bus = stack.launch(
+                "silent-" + sameEdgeReturns,
+                stack.uplink() + (sameEdgeReturns ? "" : ",mqtt://127.0.0.1:" + toWest.port()));
+        MqttTestClient office = stack.subscriber(west, topic);
+        List<String> backlog = numbered("x".repeat(10_000), 12);
+        publish(stack.client(bus.port(), "sensor"), topic, backlog);
+
+        radio.restoreFor(25_000);
+        await().atMost(TIMEOUT).until(() -> office.received().size() == 2);
+        awaitStatus(bus, status -> !sameEdgeReturns || status.uplink().problem().contains("no answer"));
+        (sameEdgeReturns ? radio : toWest).restore();
+
+        awaitPayloads(office, backlog);
+        awaitStatus(bus, status -> status.journal().backlog() == 0);
+        assertThat(inKafka(topic)).hasSize(12);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldRefuseWhileTheJournalIsFullAndLoseNothingAcknowledged() throws Exception {
+        radio.cut();
+        FieldEdge bus = stack.launch("full", stack.uplink(), "field.journal-bytes=1048576");
+        List<String> acknowledged = fill(bus, "full", 10_000);
+        assertThat(bus.notReady()).singleElement().asString().contains("field.journal-bytes");
+
+        drain(bus, "full", acknowledged);
+        publish(stack.client(bus.port(), "more"), "full/more", numbered("x".repeat(10_000), 50));
+        awaitStatus(bus, status -> status.journal().bytes() <= 1 << 20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void shouldRefuseWhileTheDiskIsFullAndLoseNothingAcknowledged(boolean byItself) throws Exception {
+        String topic = "disk-" + byItself;
+        Path data = directory.resolve(topic);
+        stack.add(SmallDisk.SmallFileSystem.mount(data));
+        radio.cut();
+        FieldEdge bus = stack.launch(topic, stack.uplink());
+        List<String> acknowledged = new ArrayList<>();
+        if (byItself) {
+            acknowledged.addAll(fill(bus, topic, 200_000));
+        } else {
+            acknowledged.addAll(numbered("", 10));
+            publish(stack.client(bus.port(), "sensor"), topic, acknowledged);
+            MqttTestClient late =
+                    stack.add(MqttTestClient.create(bus.port(), "late")).startSession(HOUR);
+            MqttTestClient refused = stack.client(bus.port(), "refused");
+            Command.run(List.of("dd", "if=/dev/zero", "bs=4k", "of=" + data.resolve("other")));
+            var subacks = numbered("x".repeat(5_000), 3).stream()
+                    .map(each -> late.subscribeAsync(each, 1))
+                    .toList();
+            awaitStatus(bus, status -> !status.journal().full().isEmpty());
+            assertThat(refused.publishAsync(topic, 1, "refused").join().code()).isEqualTo(0x97);
+            assertThat(bus.dead()).isEmpty();
+            Files.delete(data.resolve("other"));
+            subacks.forEach(suback -> assertThat(suback).succeedsWithin(TIMEOUT).isEqualTo(Ack.granted(1)));
+        }
+
+        drain(bus, topic, acknowledged);
+        bus.close();
+        assertThat(stack.launch(topic).status().journal().damage()).isEmpty();
+    }
+
+    private List<String> fill(FieldEdge bus, String topic, int bytes) {
+        MqttTestClient sensor = stack.client(bus.port(), "sensor");
+        List<String> acknowledged = new ArrayList<>();
+        Random random = new Random(1);
+        while (true) {
+            byte[] noise = new byte[bytes];
+            random.nextBytes(noise);
+            String payload = Base64.getEncoder().encodeToString(noise);
+            Ack ack = sensor.publishAsync(topic, 1, payload, "bus/7").join();
+            if (ack.refused()) {
+                assertThat(ack.code()).isEqualTo(0x97);
+                assertThat(sensor.isConnected()).isTrue();
+                return acknowledged;
+            }
+            acknowledged.add(payload);
+        }
+    }
+
+    private void drain(FieldEdge bus, String topic, List<String> acknowledged) {
+        MqttTestClient office = stack.subscriber(west, topic);
+        radio.restore();
+        await().atMost(TIMEOUT).until(() -> office.payloads().equals(acknowledged));
+        awaitStatus(bus, status -> status.journal().full().isEmpty());
+        publish(stack.client(bus.port(), "again"), topic, List.of("again"));
+        await().atMost(TIMEOUT).until(() -> office.payloads().contains("again"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {365, -365})
+    @Tag("slow")
+    void shouldKeepOrderAndExpiryWithAClockThatIsWrongByAYear(int days) throws Exception {
+        String topic = "clock/" + days;
+        int one = Ports.free();
+        int other = Ports.free();
+        FieldEdge wrong = stack.launch(
+                Clock.offset(Clock.systemUTC(), Duration.ofDays(days)), "clock" + days, overlay(one, other));
+        FieldEdge gateway = stack.launch("gateway" + days, overlay(other, one, stack.uplink()));
+        awaitUplink(gateway, true);
+        List<MqttTestClient> subscribers = Stream.of(west, wrong.port(), gateway.port())
+                .map(port -> stack.subscriber(port, topic))
+                .toList();
+        MqttTestClient sensor = stack.client(wrong.port(), "sensor");
+        for (String payload : numbered("", 10)) {
+            sensor.blocking()
+                    .publish(MqttPackets.message(topic, QOS_1, payload, "entity", "bus/7")
+                            .extend()
+                            .retain(true)
+                            .messageExpiryInterval(100)
+                            .build());
+        }
+
+        for (MqttTestClient subscriber : subscribers) {
+            awaitPayloads(subscriber, numbered("", 10));
+            assertThat(subscriber.received()).allSatisfy(each -> assertThat(
+                            each.getMessageExpiryInterval().orElseThrow())
+                    .isBetween(50L, 103L));
+        }
+        awaitPayloads(stack.subscriber(west, topic), "9");
+        stack.client(west, "depot")
+                .blocking()
+                .publish(MqttPackets.message(topic, QOS_1, "down", "entity", "bus/7")
+                        .extend()
+                        .messageExpiryInterval(100)
+                        .build());
+        awaitPayloads(
+                subscribers.get(1),
+                Stream.concat(numbered("", 10).stream(), Stream.of("down")).toList());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldBringRetainedMessagesWillsAndChangesOfMembers() throws Exception {
+        MqttTestClient depot = stack.client(west, "depot");
+        depot.blocking()
+                .publish(MqttPackets.message("plan", QOS_1, "timetable", "entity", "e")
+                        .extend()
+                        .retain(true)
+                        .build());
+        FieldEdge bus = stack.launch("misc", stack.uplink());
+        awaitUplink(bus, true);
+        MqttTestClient display = stack.subscriber(bus.port(), "plan");
+        awaitPayloads(display, "timetable");
+        assertThat(display.received().element().isRetain()).isTrue();
+        stack.client(stack.kafka.east.port(), "at-the-uplink").publish("plan", QOS_1, "without entity");
+        awaitPayloads(display, "timetable", "without entity");
+
+        display.disconnect();
+        depot.blocking()
+                .publish(MqttPackets.message("plan/2", QOS_1, "stays", "entity", "e")
+                        .extend()
+                        .retain(true)
+                        .build());
+        for (int i = 0; i < 2; i++) {
+            MqttTestClient again = stack.subscriber(bus.port(), "plan/#");
+            Set<String> expected = i == 0 ? Set.of("timetable", "stays") : Set.of("stays");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(again.payloads()).containsExactlyInAnyOrderElementsOf(expected));
+            again.disconnect();
+            await().until(() -> stack.kafka.east.subscriptions("$field/misc").isEmpty());
+            depot.blocking()
+                    .publish(MqttPackets.message("plan", QOS_1, "", "entity", "e")
+                            .extend()
+                            .retain(true)
+                            .build());
+        }
+
+        MqttTestClient office = stack.subscriber(west, "status");
+        MqttTestClient worker = stack.subscriber(bus.port(), "$share/g/status");
+        MqttTestClient leaving = MqttTestClient.create(bus.port(), "leaving");
+        leaving.blocking()
+                .connectWith()
+                .willPublish(MqttPackets.message("status", QOS_1, "gone"))
+                .send();
+        leaving.blocking()
+                .disconnectWith()
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                .send();
+        awaitPayloads(office, "gone");
+        awaitPayloads(worker, "gone");
+        List<String> wills = new ArrayList<>();
+        TopicReader.readAll(stack.kafka.kafka, stack.kafka.topics.publications(), record -> {
+            if (WillHeader.isIn(record.headers())) {
+                wills.add(assertDoesNotThrow(() -> Framing.decode(record.value(), Publication.class))
+                        .getTopic());
+            }
+        });
+        assertThat(wills)
+                .as("the topic names of the records with the will header")
+                .containsOnly("status");
+
+        MqttTestClient zone =
+                stack.subscriber(bus.port(), "zone", "neighborhood", TwoEdges.neighborhood(), "neighborhood-id", "n");
+
+        zone.subscribe("$hereabouts/neighborhoods/n", QOS_1);
+        PhysicalEntity neighbor = TwoEdges.CITY.entities().stream()
+                .filter(each -> each.id().value().equals(TwoEdges.neighbor()))
+                .findFirst()
+                .orElseThrow();
+        stack.kafka.world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
+                EntityId.of("zone/new"), neighbor.geometry(), neighbor.categories(), neighbor.properties()))));
+        MqttTestClient sensor = stack.client(bus.port(), "sensor");
+        await().atMost(TIMEOUT).until(() -> {
+            sensor.publish("zone", QOS_1, "new member", "entity", "zone/new");
+            return zone.payloads().contains("new member");
+        });
+        stack.client(west, "$field/misc");
+        awaitStatus(bus, status -> status.uplink().problem().contains("same edge.id"));
+        await().atMost(TIMEOUT).until(() -> zone.payloads().stream().anyMatch(each -> each.contains("\"outdated\"")));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSendAndGetOnlyWhatItsRoleMayOverTls() throws Exception {
+        EdgeKeystore key = EdgeKeystore.make(Files.createDirectories(directory.resolve("tls")));
+        Path file = Files.writeString(
+                directory.resolve("security.yaml"),
+                """
+                users:
+                  fleet: {password: '%1$s', roles: [fleet]}
+                  device: {password: '%1$s', roles: [device]}
+                roles:
+                  fleet:
+                    relays: true
+                    publish: [{topics: allowed/#, about: anything}]
+                    subscribe: [{topics: allowed/#}]
+                  device:
+                    subscribe: [{topics: '#'}]
+                """
+                        .formatted(PasswordHash.of("secret-password")));
+        Map<String, String> settings = new HashMap<>(key.settings());
+        settings.putAll(Map.of(
+                "mqtt.listeners",
+                "tls",
+                "mqtt.tls.port",
+                "0",
+                "security.file",
+                file.toString(),
+                "topics.prefix",
+                stack.kafka.topics.prefix(),
+                "topics.partitions",
+                "3"));
+        Edge secured = stack.add(Edge.launch(
+                EdgeConfig.of(
+                        EdgeId.of("secured"), Settings.load(Optional.empty(), settings, Map.of()), stack.kafka.kafka),
+                new SimpleMeterRegistry()));
+        BiFunction<String, String, String[]> as = (user, host) -> new String[] {
+            "field.uplink=mqtts://" + host + ":" + secured.port(),
+            "field.cafile=" + key.certificate(),
+            "field.username=" + user,
+            "field.password=secret-password"
+        };
+        awaitStatus(
+                stack.launch("no-right", as.apply("device", "localhost")),
+                status -> status.uplink().problem().contains("'relays'"));
+        FieldEdge bus = stack.launch("role", as.apply("fleet", "localhost"));
+        awaitUplink(bus, true);
+        MqttTestClient office = stack.subscriber(west, "+/up");
+        MqttTestClient display = stack.subscriber(bus.port(), "secret/down");
+        display.subscribe("allowed/down", QOS_1);
+
+        for (String scope : List.of("secret", "allowed")) {
+            publish(stack.client(bus.port(), scope), scope + "/up", List.of(scope));
+            publish(stack.client(west, scope), scope + "/down", List.of(scope));
+        }
+
+        awaitPayloads(office, "allowed");
+        awaitPayloads(display, "allowed");
+        assertThat(bus.status().uplink().refusedSubscriptions())
+                .singleElement()
+                .asString()
+                .startsWith("secret/down");
+        assertThat(Files.readAllLines(Path.of(bus.status().journal().deadLetters())))
+                .singleElement()
+                .asString()
+                .contains("0x87", "secret/up");
+    }
+}
