@@ -21,6 +21,7 @@
     <module>tests/testkit</module>
     <module>schemas</module>
     <module>libs/runtime</module>
+    <module>libs/world</module>
     <module>mqtt-bridge</module>
     <module>resolver</module>
     <module>streams-router</module>
@@ -138,6 +139,7 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-world</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-resolver</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-tracker</artifactId><version>${project.version}</version></dependency>

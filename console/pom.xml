@@ -18,11 +18,7 @@
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-resolver</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-replay</artifactId>
+      <artifactId>hereabouts-world</artifactId>
     </dependency>
     <dependency>
       <groupId>com.hivemq</groupId>

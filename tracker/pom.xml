@@ -14,11 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-resolver</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-replay</artifactId>
+      <artifactId>hereabouts-world</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

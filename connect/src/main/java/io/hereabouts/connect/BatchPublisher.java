@@ -2,13 +2,13 @@ package io.hereabouts.connect;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.replay.BadLineException;
-import io.hereabouts.replay.PublicationSink;
-import io.hereabouts.replay.PublicationSink.SinkFailedException;
 import io.hereabouts.replay.RecordMapper;
 import io.hereabouts.replay.kafka.EntityCheckingSink;
-import io.hereabouts.replay.kafka.KafkaPublicationSink;
 import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.publish.KafkaPublicationSink;
+import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;

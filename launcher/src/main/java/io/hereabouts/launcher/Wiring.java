@@ -3,8 +3,6 @@ package io.hereabouts.launcher;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.ResolverConfig;
-import io.hereabouts.resolver.world.ResolutionLimits;
-import io.hereabouts.resolver.world.postgis.PostgisConnection;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
@@ -13,6 +11,8 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.TrackerConfig;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.postgis.PostgisConnection;
 
 /**
  * The configurations of all components, derived from the user's settings. All invalid settings are reported together.

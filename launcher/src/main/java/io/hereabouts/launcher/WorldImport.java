@@ -1,14 +1,14 @@
 package io.hereabouts.launcher;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.resolver.importing.Feature;
-import io.hereabouts.resolver.importing.FeatureReader;
-import io.hereabouts.resolver.importing.ImportScope;
-import io.hereabouts.resolver.importing.ImportSummary;
-import io.hereabouts.resolver.importing.SourceUnavailableException;
-import io.hereabouts.resolver.importing.WorldFile;
-import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.importing.Feature;
+import io.hereabouts.world.importing.FeatureReader;
+import io.hereabouts.world.importing.ImportScope;
+import io.hereabouts.world.importing.ImportSummary;
+import io.hereabouts.world.importing.SourceUnavailableException;
+import io.hereabouts.world.importing.WorldFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

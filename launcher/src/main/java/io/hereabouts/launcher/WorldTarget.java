@@ -2,12 +2,12 @@ package io.hereabouts.launcher;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.resolver.world.ChangeSet;
-import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.resolver.world.feed.EntityMirror;
-import io.hereabouts.resolver.world.feed.WorldWriter;
-import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.feed.EntityMirror;
+import io.hereabouts.world.feed.WorldWriter;
+import io.hereabouts.world.postgis.PostgisWorld;
 
 /**
  * Writes changes to the world model, in change sets of limited size. For a world model in memory, it writes the

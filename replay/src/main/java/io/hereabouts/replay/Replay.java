@@ -1,6 +1,7 @@
 package io.hereabouts.replay;
 
-import io.hereabouts.replay.PublicationSink.SinkFailedException;
+import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.micrometer.core.instrument.MeterRegistry;

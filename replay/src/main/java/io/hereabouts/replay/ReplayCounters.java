@@ -1,5 +1,6 @@
 package io.hereabouts.replay;
 
+import io.hereabouts.runtime.publish.PublicationSink;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.hereabouts.replay;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.Publication;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;

@@ -2,14 +2,14 @@ package io.hereabouts.resolver;
 
 import io.hereabouts.resolver.expiry.EdgeExpiry;
 import io.hereabouts.resolver.filters.FilterMetrics;
-import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.feed.EntitiesFeed;
 import io.hereabouts.runtime.kafka.PerGeneration;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.feed.EntitiesFeed;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.resolver.world.ChangeSet;
-import io.hereabouts.resolver.world.ResolutionLimits;
-import io.hereabouts.resolver.world.feed.EntitiesFeed;
-import io.hereabouts.resolver.world.feed.WorldWriter;
-import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.feed.EntitiesFeed;
+import io.hereabouts.world.feed.WorldWriter;
+import io.hereabouts.world.memory.InMemoryWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

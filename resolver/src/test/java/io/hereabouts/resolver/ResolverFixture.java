@@ -2,12 +2,12 @@ package io.hereabouts.resolver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.memory.InMemoryWorld;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;

@@ -1,17 +1,17 @@
 package io.hereabouts.resolver;
 
-import io.hereabouts.resolver.world.ChangeSet;
-import io.hereabouts.resolver.world.ResolutionLimits;
-import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.resolver.world.memory.InMemoryWorld;
-import io.hereabouts.resolver.world.postgis.PostgisConnection;
-import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.memory.InMemoryWorld;
+import io.hereabouts.world.postgis.PostgisConnection;
+import io.hereabouts.world.postgis.PostgisWorld;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;

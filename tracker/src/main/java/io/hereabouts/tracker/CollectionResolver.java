@@ -1,15 +1,15 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.resolver.world.CategoryWarning;
-import io.hereabouts.resolver.world.Footprint;
-import io.hereabouts.resolver.world.Resolution;
-import io.hereabouts.resolver.world.UnresolvableException;
-import io.hereabouts.resolver.world.WorldChange;
-import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.tracker.GeofenceCollection.Member;
 import io.hereabouts.tracker.TrackerFile.CollectionRule;
+import io.hereabouts.world.CategoryWarning;
+import io.hereabouts.world.Footprint;
+import io.hereabouts.world.Resolution;
+import io.hereabouts.world.UnresolvableException;
+import io.hereabouts.world.WorldChange;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

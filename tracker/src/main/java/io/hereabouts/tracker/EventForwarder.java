@@ -1,14 +1,14 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.replay.PublicationSink;
-import io.hereabouts.replay.PublicationSink.SinkFailedException;
-import io.hereabouts.replay.kafka.KafkaPublicationSink;
 import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.kafka.TrackerStatus;
+import io.hereabouts.runtime.publish.KafkaPublicationSink;
+import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;

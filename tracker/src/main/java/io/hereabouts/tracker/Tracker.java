@@ -1,13 +1,13 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.WatchedFile;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;

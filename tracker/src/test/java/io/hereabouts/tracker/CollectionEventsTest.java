@@ -6,9 +6,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateGeofence;
+import io.hereabouts.world.ChangeSet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

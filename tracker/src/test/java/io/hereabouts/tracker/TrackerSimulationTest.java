@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.resolver.world.ChangeSet;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.world.ChangeSet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,12 +3,12 @@ package io.hereabouts.cli.common;
 import io.hereabouts.launcher.Wiring;
 import io.hereabouts.launcher.WorldSource;
 import io.hereabouts.launcher.WorldTarget;
-import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.world.WorldUnavailableException;
 import java.time.Duration;
 import org.apache.kafka.common.KafkaException;
 

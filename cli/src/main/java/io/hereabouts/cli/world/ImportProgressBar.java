@@ -2,7 +2,7 @@ package io.hereabouts.cli.world;
 
 import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.launcher.WorldImport;
-import io.hereabouts.resolver.importing.Feature;
+import io.hereabouts.world.importing.Feature;
 import java.io.PrintWriter;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarStyle;

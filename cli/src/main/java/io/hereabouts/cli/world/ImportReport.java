@@ -1,7 +1,7 @@
 package io.hereabouts.cli.world;
 
 import io.hereabouts.cli.common.Plural;
-import io.hereabouts.resolver.importing.ImportSummary;
+import io.hereabouts.world.importing.ImportSummary;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.hereabouts.cli.world;
 
-import io.hereabouts.resolver.importing.ImportRules;
-import io.hereabouts.resolver.importing.WorldFile;
-import io.hereabouts.resolver.world.postgis.PostgisConnection;
-import io.hereabouts.resolver.world.postgis.PostgisQuery;
 import io.hereabouts.runtime.ops.Urls;
+import io.hereabouts.world.importing.ImportRules;
+import io.hereabouts.world.importing.WorldFile;
+import io.hereabouts.world.postgis.PostgisConnection;
+import io.hereabouts.world.postgis.PostgisQuery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

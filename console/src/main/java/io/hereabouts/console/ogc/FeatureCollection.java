@@ -1,7 +1,7 @@
 package io.hereabouts.console.ogc;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.world.WorldUnavailableException;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Supplier;

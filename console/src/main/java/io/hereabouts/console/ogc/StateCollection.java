@@ -1,7 +1,7 @@
 package io.hereabouts.console.ogc;
 
 import io.hereabouts.console.state.EntityStates;
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.world.WorldUnavailableException;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.hereabouts.console.state;
 
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.world.WorldUnavailableException;
 import java.util.stream.Stream;
 
 /** The latest state of all entities, in the order of their ids. Implementations are thread-safe. */

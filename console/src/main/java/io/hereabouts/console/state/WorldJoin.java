@@ -2,9 +2,9 @@ package io.hereabouts.console.state;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.resolver.world.WorldChange;
-import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.world.WorldChange;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.hereabouts.console.upload;
 
 import io.hereabouts.console.http.Excerpt;
-import io.hereabouts.resolver.importing.CountedFile;
-import io.hereabouts.resolver.importing.GtfsFeed;
-import io.hereabouts.resolver.importing.ReadProgress;
-import io.hereabouts.resolver.importing.osm.OsmPbfFile;
-import io.hereabouts.resolver.importing.osm.OsmXmlFile;
 import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.world.importing.CountedFile;
+import io.hereabouts.world.importing.GtfsFeed;
+import io.hereabouts.world.importing.ReadProgress;
+import io.hereabouts.world.importing.osm.OsmPbfFile;
+import io.hereabouts.world.importing.osm.OsmXmlFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

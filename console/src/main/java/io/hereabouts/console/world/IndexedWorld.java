@@ -1,10 +1,10 @@
 package io.hereabouts.console.world;
 
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.WorldUnavailableException;
-import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.memory.InMemoryWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;

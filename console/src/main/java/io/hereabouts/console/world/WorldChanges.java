@@ -1,7 +1,7 @@
 package io.hereabouts.console.world;
 
-import io.hereabouts.resolver.world.ChangeSet;
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.WorldUnavailableException;
 
 /** The port through which the console writes to the world model. The console calls it from one thread at a time. */
 public interface WorldChanges {

@@ -4,7 +4,7 @@ import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.resolver.world.WorldStatistics;
+import io.hereabouts.world.WorldStatistics;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;

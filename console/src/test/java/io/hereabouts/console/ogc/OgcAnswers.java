@@ -2,7 +2,7 @@ package io.hereabouts.console.ogc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.console.state.EntityStates;
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.world.WorldUnavailableException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.resolver.importing.guess.ImportChoices;
-import io.hereabouts.resolver.importing.guess.ImportGuess;
+import io.hereabouts.world.importing.guess.ImportChoices;
+import io.hereabouts.world.importing.guess.ImportGuess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

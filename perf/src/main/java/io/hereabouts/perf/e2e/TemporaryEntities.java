@@ -3,8 +3,8 @@ package io.hereabouts.perf.e2e;
 import io.hereabouts.launcher.WorldTarget;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.resolver.world.WorldUnavailableException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.world.WorldUnavailableException;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.hereabouts.perf.harness;
 
-import io.hereabouts.resolver.world.postgis.PostgisConnection;
 import io.hereabouts.runtime.ops.Urls;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.world.postgis.PostgisConnection;
 import java.net.URL;
 import java.util.Map;
 import java.util.Properties;

@@ -1,7 +1,7 @@
 package io.hereabouts.perf.world;
 
-import io.hereabouts.resolver.world.UnresolvableException;
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.world.UnresolvableException;
+import io.hereabouts.world.WorldUnavailableException;
 import java.sql.SQLException;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.hereabouts.replay.kafka;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.replay.PublicationSink;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.nio.charset.StandardCharsets;

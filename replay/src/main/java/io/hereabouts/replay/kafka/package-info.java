@@ -1,5 +1,6 @@
 /**
- * Writes replayed publications directly to Kafka. Start with {@link io.hereabouts.replay.kafka.KafkaPublicationSink}.
+ * Writes replayed publications directly to Kafka. Start with
+ * {@link io.hereabouts.runtime.publish.KafkaPublicationSink}.
  */
 @NullMarked
 package io.hereabouts.replay.kafka;

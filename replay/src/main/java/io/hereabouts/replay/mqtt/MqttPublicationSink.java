@@ -15,8 +15,8 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Timestamps;
-import io.hereabouts.replay.PublicationSink;
 import io.hereabouts.runtime.mqtt.MqttFailures;
+import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;

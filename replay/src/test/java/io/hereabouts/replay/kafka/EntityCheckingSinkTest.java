@@ -3,8 +3,8 @@ package io.hereabouts.replay.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.replay.PublicationSink;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;

@@ -7,6 +7,7 @@ import io.hereabouts.replay.ReplayProgress;
 import io.hereabouts.replay.ReplayReport;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;

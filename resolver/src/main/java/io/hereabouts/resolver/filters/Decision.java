@@ -2,7 +2,7 @@ package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.resolver.ownership.InputOffset;
-import io.hereabouts.resolver.world.UnknownReferences;
+import io.hereabouts.world.UnknownReferences;
 import java.util.List;
 
 /**

@@ -5,6 +5,7 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.resolver.filters.Decision.Resolve;
 import io.hereabouts.resolver.filters.Reply.Outcome;
 import io.hereabouts.resolver.ownership.InputOffset;
+import io.hereabouts.world.filter.SpatialFilter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.hereabouts.resolver.filters;
 
+import io.hereabouts.world.filter.SpatialFilter;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

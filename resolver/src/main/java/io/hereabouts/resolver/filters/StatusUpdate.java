@@ -3,6 +3,7 @@ package io.hereabouts.resolver.filters;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.world.filter.SpatialFilter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;

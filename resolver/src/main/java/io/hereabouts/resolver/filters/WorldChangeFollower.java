@@ -1,9 +1,9 @@
 package io.hereabouts.resolver.filters;
 
 import io.hereabouts.resolver.ownership.OwnershipEpoch;
-import io.hereabouts.resolver.world.WorldChange;
-import io.hereabouts.resolver.world.WorldModel;
-import io.hereabouts.resolver.world.WorldUnavailableException;
+import io.hereabouts.world.WorldChange;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

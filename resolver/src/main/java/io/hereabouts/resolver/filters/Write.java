@@ -2,6 +2,7 @@ package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.world.filter.SpatialFilter;
 
 /** A record that is to be written to one partition of the Kafka topic {@code filters}. */
 sealed interface Write {

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.replay.kafka.KafkaPublicationSink;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.testkit.process.ChildProcess;

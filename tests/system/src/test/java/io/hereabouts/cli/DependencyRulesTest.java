@@ -126,7 +126,7 @@ class DependencyRulesTest {
     static final ArchRule onlyPostgisWorldAndItsHarnessSeeJdbc = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "io.hereabouts.resolver.world.postgis..", "io.hereabouts.perf..", "io.hereabouts.testkit.postgis..")
+                    "io.hereabouts.world.postgis..", "io.hereabouts.perf..", "io.hereabouts.testkit.postgis..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..", "com.zaxxer..", "org.flywaydb..");

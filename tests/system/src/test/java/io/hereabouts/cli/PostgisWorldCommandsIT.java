@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.launcher.EmbeddedKafka;
-import io.hereabouts.resolver.world.ResolutionLimits;
-import io.hereabouts.resolver.world.postgis.PostgisConnection;
-import io.hereabouts.resolver.world.postgis.PostgisWorld;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.postgis.PostgisConnection;
+import io.hereabouts.world.postgis.PostgisWorld;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

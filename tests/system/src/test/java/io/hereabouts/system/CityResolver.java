@@ -2,14 +2,14 @@ package io.hereabouts.system;
 
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
-import io.hereabouts.resolver.world.ChangeSet;
-import io.hereabouts.resolver.world.ResolutionLimits;
-import io.hereabouts.resolver.world.memory.InMemoryWorld;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.memory.InMemoryWorld;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** A fixture with the Kafka topics and a resolver for a seeded city in this process. */

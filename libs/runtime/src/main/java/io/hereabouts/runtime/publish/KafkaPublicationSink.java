@@ -1,0 +1,290 @@
+package io.hereabouts.runtime.publish;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.kafka.EntityPoints;
+import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.ReplayThrottle;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Generation;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes publications directly to the current generation of the Kafka topic {@code publications}. The key is the entity
+ * id, and the partition is given by {@link Partitions#partitionOf(EntityId, int)}.
+ *
+ * <p>The producer is idempotent and preserves the order within a partition. The number of unacknowledged publications
+ * is limited. After the first failure, all further calls of {@link #send} and {@link #flush} fail. Not thread-safe.
+ */
+public final class KafkaPublicationSink implements PublicationSink {
+
+    /** The default limit on unacknowledged publications. */
+    public static final int DEFAULT_IN_FLIGHT = 10_000;
+
+    private static final long BUFFER_BYTES = 64L << 20;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Started started;
+    private final Producer<byte[], byte[]> producer;
+    private final GenerationsTopic generations;
+    private final ReplayThrottle throttle;
+    private final EntityPoints points;
+    private final int inFlight;
+    private final Semaphore permits;
+    private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicReference<Exception> failure = new AtomicReference<>();
+
+    private TopicCatalogue topics;
+
+    private KafkaPublicationSink(
+            Started started,
+            Producer<byte[], byte[]> producer,
+            GenerationsTopic generations,
+            ReplayThrottle throttle,
+            TopicCatalogue topics,
+            EntityPoints points,
+            int inFlight) {
+        this.started = started;
+        this.points = points;
+        this.producer = producer;
+        this.generations = generations;
+        this.throttle = throttle;
+        this.topics = topics;
+        this.inFlight = inFlight;
+        this.permits = new Semaphore(inFlight);
+    }
+
+    /**
+     * Connects to Kafka.
+     *
+     * @param inFlight the limit on unacknowledged publications, at least 1
+     * @param deliveryTimeout the time after which an unacknowledged publication has failed, at least 1 s
+     * @throws SinkFailedException if Kafka is unreachable, or the Kafka topic {@code publications} does not exist
+     */
+    public static KafkaPublicationSink open(
+            KafkaConnection kafka, TopicCatalogue topics, int inFlight, Duration deliveryTimeout)
+            throws SinkFailedException, InterruptedException {
+        return open(kafka, topics, List.of(), inFlight, deliveryTimeout);
+    }
+
+    private static KafkaPublicationSink open(
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            List<Category> located,
+            int inFlight,
+            Duration deliveryTimeout)
+            throws SinkFailedException, InterruptedException {
+        if (inFlight < 1 || deliveryTimeout.compareTo(Duration.ofSeconds(1)) < 0) {
+            throw new IllegalArgumentException(
+                    "expected an in-flight limit of at least 1 and a timeout of at least 1 s, found " + inFlight
+                            + " and " + deliveryTimeout);
+        }
+        TopicCatalogue now = currentCatalogue(kafka, topics);
+        Map<String, Object> settings = kafka.producer("hereabouts-replay");
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, BUFFER_BYTES);
+        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) deliveryTimeout.toMillis());
+        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) deliveryTimeout.toMillis() / 2);
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, deliveryTimeout.toMillis());
+        Started started = new Started();
+        try {
+            EntityPoints points = new EntityPoints(located);
+            points.load(kafka, topics, "hereabouts-replay-points")
+                    .map(started::add)
+                    .ifPresent(TopicFollower::start);
+            GenerationsTopic generations = started.add(GenerationsTopic.follow(
+                    kafka, "hereabouts-replay-generations", topics, deliveryTimeout, change -> {}));
+            ReplayThrottle throttle = started.add(ReplayThrottle.start(
+                    kafka,
+                    "hereabouts-replay-lag",
+                    () -> topics.at(generations.now().published())));
+            return new KafkaPublicationSink(
+                    started, new KafkaProducer<>(settings), generations, throttle, now, points, inFlight);
+        } catch (TimeoutException | KafkaException e) {
+            started.close();
+            throw new SinkFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Connects to Kafka, with {@link #DEFAULT_IN_FLIGHT} and a delivery timeout of 30 s. */
+    public static KafkaPublicationSink open(KafkaConnection kafka, TopicCatalogue topics)
+            throws SinkFailedException, InterruptedException {
+        return open(kafka, topics, List.of());
+    }
+
+    /**
+     * Connects to Kafka with the default limits. Publications about entities of these categories get their location
+     * from the world model, as on an edge with the setting {@code edge.locate-entities}.
+     */
+    public static KafkaPublicationSink open(KafkaConnection kafka, TopicCatalogue topics, List<Category> located)
+            throws SinkFailedException, InterruptedException {
+        return open(kafka, topics, located, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
+    }
+
+    private static TopicCatalogue currentCatalogue(KafkaConnection kafka, TopicCatalogue topics)
+            throws SinkFailedException, InterruptedException {
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            TopicCatalogue grown = admin.currentCatalogue();
+            Optional<Integer> found = admin.partitionsOf(grown.publications());
+            if (found.isEmpty()) {
+                String problem =
+                        "Kafka topic " + grown.publications() + " is missing; create it with 'hereabouts topics init'";
+                throw new SinkFailedException(problem, new IllegalStateException(problem));
+            }
+            return grown.at(new Generation(grown.generation().number(), found.get()));
+        } catch (ExecutionException | TimeoutException e) {
+            throw new SinkFailedException(
+                    "Kafka at " + kafka.bootstrapServers() + " does not answer: " + e.getCause(), e);
+        }
+    }
+
+    /** Waits while routers or trackers lag; see {@link ReplayThrottle}. */
+    @Override
+    public void awaitCapacity(Consumer<String> onWait) throws InterruptedException {
+        CompletableFuture<Void> permit = throttle.acquire();
+        if (!permit.isDone()) {
+            onWait.accept(throttle.cause());
+            try {
+                permit.get();
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("A permit cannot fail", e);
+            }
+        }
+    }
+
+    @Override
+    public void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
+        write(entity, points.locate(entity.value(), publication));
+    }
+
+    @Override
+    public void sendWithoutFix(EntityId entity, Publication publication)
+            throws SinkFailedException, InterruptedException {
+        write(entity, publication);
+    }
+
+    /** Writes a command for the consumers of {@code publications} to every partition, under the given key. */
+    public void sendToAllPartitions(byte[] key, Publication command) throws SinkFailedException, InterruptedException {
+        followGeneration();
+        for (int partition = 0; partition < topics.partitions(); partition++) {
+            write(partition, key, command);
+        }
+    }
+
+    private void write(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
+        followGeneration();
+        byte[] key = entity.bytes();
+        write(Partitions.partitionOf(key, topics.partitions()), key, publication);
+    }
+
+    private void write(int partition, byte[] key, Publication publication)
+            throws SinkFailedException, InterruptedException {
+        permits.acquire();
+        boolean sent = false;
+        try {
+            throwIfFailed();
+            // The callback records a failure, and the next call of send or flush throws it.
+            var unused = producer.send(
+                    new ProducerRecord<>(topics.publications(), partition, key, Framing.encode(publication)),
+                    (metadata, e) -> completed(e));
+            sent = true;
+        } catch (InterruptException e) {
+            throw interrupted(e);
+        } catch (KafkaException | IllegalStateException e) {
+            failure.compareAndSet(null, e);
+            throwIfFailed();
+        } finally {
+            if (!sent) {
+                permits.release();
+            }
+        }
+    }
+
+    /**
+     * Switches to the next generation during a partition expansion. Flushes first, so that the publications keep their
+     * order.
+     */
+    private void followGeneration() throws SinkFailedException, InterruptedException {
+        Generation published = generations.now().published();
+        if (published.number() != topics.generation().number()) {
+            flush();
+            topics = topics.at(published);
+        }
+    }
+
+    private void completed(@Nullable Exception e) {
+        if (e == null) {
+            acknowledged.incrementAndGet();
+        } else if (failure.compareAndSet(null, e)) {
+            // Closing the producer aborts later publications, which must not overtake the failed publication.
+            producer.close(Duration.ZERO);
+        }
+        permits.release();
+    }
+
+    @Override
+    public void flush() throws SinkFailedException, InterruptedException {
+        try {
+            producer.flush();
+        } catch (InterruptException e) {
+            throw interrupted(e);
+        }
+        permits.acquire(inFlight);
+        permits.release(inFlight);
+        throwIfFailed();
+    }
+
+    /**
+     * Converts Kafka's unchecked {@link InterruptException} to an {@link InterruptedException}. Clears the thread's
+     * interrupt flag, which Kafka's exception has set.
+     */
+    private static InterruptedException interrupted(InterruptException e) {
+        Thread.interrupted();
+        InterruptedException checked = new InterruptedException(e.getMessage());
+        checked.initCause(e);
+        return checked;
+    }
+
+    @Override
+    public long acknowledged() {
+        return acknowledged.get();
+    }
+
+    private void throwIfFailed() throws SinkFailedException {
+        Exception e = failure.get();
+        if (e != null) {
+            throw new SinkFailedException("Failed to write a publication to Kafka: " + e, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        started.close();
+        producer.close(CLOSE_TIMEOUT);
+    }
+}

@@ -1,0 +1,61 @@
+package io.hereabouts.runtime.publish;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.avro.Publication;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The destination of replayed publications, such as Kafka or an edge. Not thread-safe. */
+public interface PublicationSink extends AutoCloseable {
+
+    /**
+     * Sends a publication asynchronously, preserving the order of each entity's publications. Blocks while too many
+     * publications are unacknowledged.
+     *
+     * @throws SinkFailedException if this or an earlier publication could not be sent; the sink is unusable afterwards
+     */
+    void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException;
+
+    /**
+     * Sends a publication like {@link #send}, for a row whose position is 0,0. A sink that locates publications at the
+     * point of their entity must not locate this one, because a vehicle would jump there whenever it loses its GPS fix.
+     */
+    default void sendWithoutFix(EntityId entity, Publication publication)
+            throws SinkFailedException, InterruptedException {
+        send(entity, publication);
+    }
+
+    /**
+     * Blocks until one more publication of history may be sent without delaying live publications. A caller that sends
+     * only live publications does not call this method.
+     *
+     * @param onWait receives what the sink is waiting for, such as {@code the edge}, whenever a wait is noticeable
+     */
+    default void awaitCapacity(Consumer<String> onWait) throws SinkFailedException, InterruptedException {}
+
+    /** Blocks until every publication that was sent has been acknowledged or rejected. */
+    void flush() throws SinkFailedException, InterruptedException;
+
+    /** Returns the number of publications that have been acknowledged so far. */
+    long acknowledged();
+
+    /**
+     * Returns the number of publications that the destination has rejected so far, by reason. Such a rejection is
+     * permanent and affects only one publication, so the replay continues.
+     */
+    default Map<String, Long> refused() {
+        return Map.of();
+    }
+
+    @Override
+    void close();
+
+    /** Thrown when a sink cannot send a publication and cannot continue. */
+    final class SinkFailedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        public SinkFailedException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+}

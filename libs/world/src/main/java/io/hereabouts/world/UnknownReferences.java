@@ -1,0 +1,12 @@
+package io.hereabouts.world;
+
+/** The handling of a reference that is missing from the world model or has no geometry. */
+public enum UnknownReferences {
+    /** The resolution fails. This is used for new subscriptions, so that the subscriber learns of the mistake. */
+    REFUSE,
+    /**
+     * The reference is ignored. This is used for active neighborhoods, whose reference may have been deleted or changed
+     * since the first resolution.
+     */
+    LEAVE_OUT
+}

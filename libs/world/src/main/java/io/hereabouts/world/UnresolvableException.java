@@ -1,0 +1,103 @@
+package io.hereabouts.world;
+
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.entity.EntityId;
+
+/**
+ * Thrown if a well-formed descriptor cannot be resolved against the world model. The message is suitable as an MQTT
+ * Reason String: it names the JSON path, the problem and what was expected.
+ */
+public final class UnresolvableException extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    /** The causes for which a descriptor cannot be resolved. */
+    public enum Reason {
+        /** A reference names an entity that is not in the world model. */
+        UNKNOWN_REFERENCE,
+        /** A stage uses entities without a geometry, such as vehicles, as references. */
+        NO_GEOMETRY,
+        /** The neighborhood has too many entities, or the geometries of its references take too much memory. */
+        TOO_MANY_ENTITIES,
+        /** The resolution exceeded its time limit. */
+        TOO_SLOW,
+        /** Comparing a reference with one entity would take too much time or memory. */
+        TOO_COMPLEX
+    }
+
+    private final Reason reason;
+    private final String path;
+
+    private UnresolvableException(Reason reason, String path, String problem) {
+        super(path + ": " + problem);
+        this.reason = reason;
+        this.path = path;
+    }
+
+    /**
+     * Returns the exception for a reference that is not in the world model. The JSON path has no index into the list of
+     * references, because the canonical descriptor may order them differently than the subscriber did.
+     */
+    public static UnresolvableException unknownReference(int stage, EntityId id) {
+        return new UnresolvableException(
+                Reason.UNKNOWN_REFERENCE, "$.stages[" + stage + "].references", "unknown entity '" + id + "'");
+    }
+
+    /**
+     * Returns the exception for a reference that has no geometry.
+     *
+     * @param key the member of the stage from which the reference comes: {@code references} or {@code from}
+     */
+    static UnresolvableException noGeometry(int stage, String key, EntityId id) {
+        return new UnresolvableException(
+                Reason.NO_GEOMETRY,
+                "$.stages[" + stage + "]." + key,
+                "entity '" + id + "' has no geometry to compare with; for the surroundings of a moving client, use the"
+                        + " geofence AROUND");
+    }
+
+    /** Returns the exception for a neighborhood that has more entities than {@code limits} allow. */
+    public static UnresolvableException tooManyEntities(long entities, ResolutionLimits limits) {
+        return new UnresolvableException(
+                Reason.TOO_MANY_ENTITIES,
+                "$",
+                "neighborhood has " + entities + " entities, the limit is " + limits.maxEntities());
+    }
+
+    /**
+     * Returns the exception for references whose geometries take too much memory.
+     *
+     * @param stage the index of the stage at which the limit was exceeded
+     */
+    static UnresolvableException tooManyReferences(int stage, int references) {
+        return new UnresolvableException(
+                Reason.TOO_MANY_ENTITIES,
+                "$.stages[" + stage + "]",
+                "the geometries of " + references + " references take too much memory, expected fewer or simpler ones");
+    }
+
+    /** Returns the exception for a resolution that took longer than {@code limits} allow. */
+    public static UnresolvableException tooSlow(ResolutionLimits limits) {
+        return new UnresolvableException(
+                Reason.TOO_SLOW,
+                "$",
+                "resolution took longer than the limit of " + limits.maxTime().toMillis() + " ms");
+    }
+
+    static UnresolvableException tooComplex(int stage, TooComplexException cause) {
+        return new UnresolvableException(
+                Reason.TOO_COMPLEX, "$.stages[" + stage + "]", String.valueOf(cause.getMessage()));
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+
+    /**
+     * Returns the JSON path of the part of the descriptor that caused the failure, such as
+     * {@code $.stages[0].references}.
+     */
+    public String path() {
+        return path;
+    }
+}

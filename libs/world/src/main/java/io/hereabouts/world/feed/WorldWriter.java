@@ -1,0 +1,218 @@
+package io.hereabouts.world.feed;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.kafka.ChangeSetHeader;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.PropertiesHeader;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.EntityRecords;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.world.ChangeSet;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The writer that changes in-memory world models, by writing change sets to the Kafka topic {@code entities}. Each
+ * change set is one Kafka transaction and has its own version. Every {@link EntitiesFeed} therefore applies the same
+ * change sets atomically and in the same order.
+ *
+ * <p>Only one writer can be active at a time. Opening a second writer fences the first writer and aborts its open
+ * transaction. Not thread-safe.
+ */
+public final class WorldWriter implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WorldWriter.class);
+    private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
+
+    private final TopicCatalogue topics;
+    private final TopicReader written;
+    private final TopicReader committed;
+    private final KafkaProducer<byte[], byte[]> producer;
+
+    private WorldWriter(KafkaConnection kafka, TopicCatalogue topics) {
+        this.topics = topics;
+        List<TopicPartition> partitions = EntitiesFeed.partitions(topics);
+        this.written =
+                TopicReader.open(kafka.consumer("hereabouts-world-written")).assign(partitions);
+        this.committed = TopicReader.open(kafka.committedConsumer("hereabouts-world-committed"))
+                .assign(partitions);
+        Map<String, Object> settings = kafka.producer("hereabouts-world");
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_REQUEST_BYTES);
+        settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, topics.prefix() + "world");
+        this.producer = new KafkaProducer<>(settings);
+    }
+
+    /**
+     * Opens a writer, and fences any other writer of the same Kafka topic.
+     *
+     * @throws KafkaException if Kafka does not answer in time, or the topic does not have the configured number of
+     *     partitions
+     */
+    public static WorldWriter open(KafkaConnection kafka, TopicCatalogue topics) {
+        WorldWriter writer = new WorldWriter(kafka, topics);
+        try {
+            requirePartitions(
+                    topics.entities(),
+                    writer.written.consumer().partitionsFor(topics.entities()).size(),
+                    topics.entityPartitions());
+            writer.producer.initTransactions();
+            return writer;
+        } catch (RuntimeException e) {
+            writer.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Throws if the Kafka topic does not have the configured number of partitions. If the configured number were too
+     * high, the writer would wait for partitions that do not exist. If it were too low, the writer would write entities
+     * to the wrong partitions.
+     *
+     * @param actual the number of partitions in Kafka, or 0 if the broker does not know the topic yet
+     */
+    static void requirePartitions(String topic, int actual, int configured) {
+        if (actual != 0 && actual != configured) {
+            throw new KafkaException(
+                    "Kafka topic " + topic + " has " + actual + " partitions, but topics.partitions is " + configured
+                            + "; add --set topics.partitions=" + actual);
+        }
+    }
+
+    /**
+     * Writes a change set atomically as the next world version. A reader that starts after this method has returned
+     * sees the change set.
+     *
+     * <p>If this method throws, nothing is changed, with one exception: if the commit times out twice, it may still
+     * have succeeded.
+     *
+     * @return the new version, which is higher than all earlier versions; 0 for an empty change set, which creates no
+     *     version
+     * @throws KafkaException if Kafka rejects the transaction, or another writer has fenced this writer
+     */
+    public long apply(ChangeSet changes) {
+        if (changes.isEmpty()) {
+            return 0;
+        }
+        ChangeSetHeader header = new ChangeSetHeader(EntitiesFeed.version(written.endOffsets()) + 1, changes.size());
+        Map<TopicPartition, Long> offsets = new ConcurrentHashMap<>();
+        AtomicReference<@Nullable String> tooLarge = new AtomicReference<>();
+        try {
+            producer.beginTransaction();
+            for (PhysicalEntity entity : changes.upserts().values()) {
+                byte[] value = Framing.encode(EntityRecords.toRecord(entity, header.version()));
+                ProducerRecord<byte[], byte[]> record = record(entity.id(), value, header);
+                PropertiesHeader.add(entity.properties(), record.headers());
+                send(record, offsets, tooLarge);
+            }
+            for (EntityId id : changes.deletes()) {
+                send(record(id, null, header), offsets, tooLarge);
+            }
+            commit();
+            awaitVisible(offsets);
+            return header.version();
+        } catch (ProducerFencedException | InvalidProducerEpochException e) {
+            throw new KafkaException("the world was not changed: another process has begun to change it; try again", e);
+        } catch (KafkaException e) {
+            abort(e);
+            throw tooLarge.get() == null ? e : new KafkaException(tooLarge.get(), e);
+        }
+    }
+
+    /**
+     * Commits the transaction, and retries once after a timeout. The first attempt may have succeeded, but Kafka does
+     * not commit a transaction twice.
+     */
+    private void commit() {
+        try {
+            producer.commitTransaction();
+        } catch (TimeoutException e) {
+            producer.commitTransaction();
+        }
+    }
+
+    /**
+     * Waits up to 10 s until consumers can read the committed records. Kafka confirms a commit before it has written
+     * the transaction markers to all partitions.
+     */
+    private void awaitVisible(Map<TopicPartition, Long> offsets) {
+        long end = System.nanoTime() + VISIBILITY_TIMEOUT.toNanos();
+        try {
+            while (System.nanoTime() < end) {
+                Map<TopicPartition, Long> ends = committed.endOffsets();
+                if (offsets.entrySet().stream().allMatch(o -> ends.getOrDefault(o.getKey(), 0L) > o.getValue())) {
+                    return;
+                }
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        } catch (KafkaException e) {
+            // The change set is committed, so the caller must not get an exception.
+            LOG.debug("Failed to read the last stable offsets", e);
+        }
+        LOG.warn(
+                "The change set is committed, but was not visible to readers within {} s",
+                VISIBILITY_TIMEOUT.toSeconds());
+    }
+
+    private ProducerRecord<byte[], byte[]> record(EntityId id, byte @Nullable [] value, ChangeSetHeader header) {
+        byte[] key = id.bytes();
+        int partition = Partitions.partitionOf(key, topics.entityPartitions());
+        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topics.entities(), partition, key, value);
+        header.addTo(record.headers());
+        return record;
+    }
+
+    private void send(
+            ProducerRecord<byte[], byte[]> record,
+            Map<TopicPartition, Long> offsets,
+            AtomicReference<@Nullable String> tooLarge) {
+        var unused = producer.send(record, (ack, failure) -> {
+            // commitTransaction reports every failure, but does not say which record has caused it.
+            if (failure instanceof RecordTooLargeException) {
+                tooLarge.set("entity " + new String(record.key(), StandardCharsets.UTF_8) + " needs "
+                        + record.value().length + " bytes, which exceeds max.message.bytes of Kafka topic "
+                        + record.topic() + "; simplify its geometry, or keep the world model in PostGIS");
+            }
+            if (failure == null) {
+                offsets.merge(new TopicPartition(ack.topic(), ack.partition()), ack.offset(), Math::max);
+            }
+        });
+    }
+
+    private void abort(KafkaException cause) {
+        try {
+            producer.abortTransaction();
+        } catch (RuntimeException e) {
+            // Kafka aborts the transaction anyway, after its timeout or when the next writer starts.
+            cause.addSuppressed(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        producer.close(Duration.ofSeconds(5));
+        written.close();
+        committed.close();
+    }
+}

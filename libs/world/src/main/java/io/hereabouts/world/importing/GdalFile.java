@@ -1,0 +1,149 @@
+package io.hereabouts.world.importing;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One layer of a file in any vector format that GDAL can read. The layer is streamed through {@code ogr2ogr}, which
+ * converts it to GeoJSON in WGS 84. If the layer has a primary key, that key is the id of each feature. Immutable.
+ *
+ * @see <a href="https://gdal.org/programs/ogr2ogr.html">ogr2ogr</a>
+ */
+public final class GdalFile implements WorldFile {
+
+    /**
+     * The command that converts a layer to GeoJSON on standard output. It does not use the GeoJSONSeq driver, because
+     * that driver rounds coordinates and cuts geometries at the antimeridian by its own rules.
+     */
+    private static final List<String> CONVERT = List.of(
+            "ogr2ogr",
+            "-f",
+            "GeoJSON",
+            "-t_srs",
+            "EPSG:4326",
+            "-dim",
+            "XY",
+            "-nlt",
+            "CONVERT_TO_LINEAR",
+            "/vsistdout/");
+
+    private final Path file;
+    private final GdalLayer layer;
+    private final ImportRules rules;
+
+    private GdalFile(Path file, GdalLayer layer, ImportRules rules) {
+        this.file = file;
+        this.layer = layer;
+        this.rules = rules;
+    }
+
+    /**
+     * Returns a layer of a file after checking that GDAL can convert all of it. The check runs the whole conversion and
+     * discards the output, so that a failure in the middle is reported before anything is imported.
+     *
+     * @param layer the name of the layer, or null if only one layer has features
+     * @throws IOException if GDAL is not installed, the layer does not exist, or the conversion fails; the message is
+     *     one line that names the file
+     */
+    public static GdalFile checked(Path file, @Nullable String layer, ImportRules rules) throws IOException {
+        GdalLayer found = GdalLayer.of(file, layer);
+        if (!found.hasReferenceSystem()) {
+            throw new IOException(file + " has no coordinate reference system; add a Shapefile's .prj file, "
+                    + "or assign one with 'ogr2ogr -a_srs EPSG:CODE new.gpkg FILE'");
+        }
+        GdalFile checked = new GdalFile(file, found, rules);
+        try (Features features = checked.new Features(ReadProgress.NONE)) {
+            while (features.next() != null) {
+                // The features are discarded, because this pass only looks for an exception.
+            }
+        }
+        return checked;
+    }
+
+    @Override
+    public String name() {
+        return String.valueOf(file.getFileName());
+    }
+
+    @Override
+    public List<String> idPrefixes() {
+        return rules.ids().prefixes();
+    }
+
+    @Override
+    public FeatureReader open(ReadProgress progress) throws IOException {
+        // Users see the primary key as a column, but GDAL writes it as the feature id and not as a property.
+        boolean byKey = layer.primaryKey() != null
+                && layer.primaryKey().equals(rules.ids().property());
+        IdRule ids = byKey ? IdRule.ofFeature().withPrefix(rules.ids().prefix()) : rules.ids();
+        return new FeatureReader(new Features(progress), rules.withIds(ids));
+    }
+
+    /**
+     * The features that one execution of {@code ogr2ogr} writes. At the end of the output, the source throws if the
+     * program has failed.
+     */
+    private final class Features implements RawFeature.Source {
+
+        private final ReadProgress progress;
+        private final long size;
+        private final GdalProcess ogr2ogr;
+        private @Nullable GeoJsonStream stream;
+        private long count;
+
+        Features(ReadProgress progress) throws IOException {
+            List<String> command = new ArrayList<>(CONVERT);
+            if (layer.primaryKey() != null) {
+                command.add("-preserve_fid");
+            }
+            this.progress = progress;
+            this.size = Files.size(file);
+            this.ogr2ogr = new GdalProcess(command, file, layer.name());
+        }
+
+        @Override
+        public @Nullable RawFeature next() throws IOException {
+            RawFeature next;
+            try {
+                if (stream == null) {
+                    stream = GeoJsonStream.ofCollection(file, ogr2ogr.output(), ReferenceSystem.LON_LAT);
+                }
+                next = stream.next();
+            } catch (IOException e) {
+                ogr2ogr.awaitSuccess();
+                throw explained(e);
+            }
+            if (next == null) {
+                ogr2ogr.awaitSuccess();
+                return null;
+            }
+            count++;
+            progress.read((long) (size * ((double) count / Math.max(count, layer.features()))), size);
+            return new RawFeature("feature " + count, next.id(), next.properties(), next.geometry(), next.problem());
+        }
+
+        /**
+         * Replaces a JSON error about invalid UTF-8 with advice on declaring the encoding. GDAL copies text unchanged
+         * if a file does not declare its encoding.
+         */
+        private IOException explained(IOException e) {
+            return e.getCause() instanceof JsonProcessingException json
+                            && json.getOriginalMessage().startsWith("Invalid UTF-8")
+                    ? new IOException(
+                            file + ": feature " + (count + 1) + " has text that is not UTF-8; "
+                                    + "for a Shapefile, write its encoding, such as ISO-8859-1, into a .cpg file",
+                            e)
+                    : e;
+        }
+
+        @Override
+        public void close() {
+            ogr2ogr.close();
+        }
+    }
+}

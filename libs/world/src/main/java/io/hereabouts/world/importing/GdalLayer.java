@@ -1,0 +1,93 @@
+package io.hereabouts.world.importing;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The description of a layer with geometries, as reported by GDAL's {@code ogrinfo}.
+ *
+ * @param features the number of features, or a negative number if the format does not provide it
+ * @param primaryKey the column that contains the feature ids, or null if the ids are only row numbers
+ */
+record GdalLayer(String name, long features, @Nullable String primaryKey, boolean hasReferenceSystem) {
+
+    /**
+     * Matches the output of {@code ogrinfo} for a layer without a coordinate reference system. A GeoPackage must always
+     * name a system, so it uses placeholders such as "Undefined geographic SRS".
+     */
+    private static final Pattern NO_REFERENCE_SYSTEM = Pattern.compile("\\(unknown\\)|\\w+\\[\"Undefined ");
+
+    /**
+     * Returns the layer with the given name. If the name is null, returns the only layer that has features.
+     *
+     * @throws IOException if there is no such layer, or several layers qualify; the message lists the available layers
+     */
+    static GdalLayer of(Path file, @Nullable String name) throws IOException {
+        List<GdalLayer> all = all(file);
+        List<GdalLayer> filled =
+                all.stream().filter(layer -> layer.features != 0).toList();
+        String choice = filled.stream().map(GdalLayer::describe).collect(Collectors.joining(", "));
+        if (name != null) {
+            return all.stream()
+                    .filter(layer -> layer.name.equals(name))
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new IOException(file + " has no layer '" + name + "' with geometries; it has: " + choice));
+        }
+        if (filled.isEmpty()) {
+            throw new IOException(file + " has no features with geometries");
+        }
+        if (filled.size() > 1) {
+            throw new IOException(
+                    file + " has several layers; choose one with --layer, or 'layer' in a manifest: " + choice);
+        }
+        return filled.get(0);
+    }
+
+    private String describe() {
+        return features < 0 ? name : name + " (" + features + (features == 1 ? " feature)" : " features)");
+    }
+
+    /**
+     * Lists the layers that have geometries. Parses the text output of {@code ogrinfo}, because {@code -json} requires
+     * GDAL 3.7.
+     */
+    private static List<GdalLayer> all(Path file) throws IOException {
+        String summary;
+        try (GdalProcess ogrinfo = new GdalProcess(List.of("ogrinfo", "-ro", "-so", "-al", "-nomd"), file)) {
+            summary = new String(ogrinfo.output().readAllBytes(), StandardCharsets.UTF_8);
+            ogrinfo.awaitSuccess();
+        }
+        return Arrays.stream(summary.split("(?m)^(?=Layer name: )", -1))
+                .filter(text -> text.startsWith("Layer name: ") && !"None".equals(value(text, "Geometry: ")))
+                .map(GdalLayer::parse)
+                .toList();
+    }
+
+    private static GdalLayer parse(String text) {
+        String count = value(text, "Feature Count: ");
+        String system = value(text, "Layer SRS WKT:\\R");
+        return new GdalLayer(
+                String.valueOf(value(text, "Layer name: ")),
+                count == null ? -1 : Long.parseLong(count),
+                value(text, "FID Column = "),
+                system == null || !NO_REFERENCE_SYSTEM.matcher(system).lookingAt());
+    }
+
+    /**
+     * Returns the rest of the first line that begins with {@code label}, or null if no line does.
+     *
+     * @param label a regular expression
+     */
+    private static @Nullable String value(String text, String label) {
+        Matcher line = Pattern.compile("(?m)^" + label + "(.*)").matcher(text);
+        return line.find() ? line.group(1) : null;
+    }
+}

@@ -1,0 +1,89 @@
+package io.hereabouts.world.importing;
+
+import io.hereabouts.model.text.Sha256;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+
+/**
+ * A compact set of entity ids, which uses 16 to 32 bytes per id regardless of the id's length. The set stores only 64
+ * bits of each id's SHA-256. Among ten million ids, two are mistaken for the same id with a probability of 3·10⁻⁶. Not
+ * thread-safe.
+ */
+final class IdHashSet {
+
+    private final MessageDigest sha256 = Sha256.newDigest();
+    /** The hash table, with open addressing. It is at most half full, and 0 marks an empty slot. */
+    private long[] slots = new long[1024];
+
+    /** The number that {@link #put} stored for the id in each slot. Empty until the first {@code put}. */
+    private int[] values = new int[0];
+
+    private int size;
+
+    /** Adds an id, and returns false if the set already contained it. */
+    boolean add(String id) {
+        long hash = hash(id);
+        return insert(slotOf(hash), hash);
+    }
+
+    /** Adds the id, and stores a number with it. Returns the previous number, or 0 if the id had none. */
+    int put(String id, int value) {
+        if (values.length == 0) {
+            values = new int[slots.length];
+        }
+        long hash = hash(id);
+        int at = slotOf(hash);
+        int previous = values[at];
+        values[at] = value;
+        insert(at, hash);
+        return previous;
+    }
+
+    private boolean insert(int at, long hash) {
+        if (slots[at] != 0) {
+            return false;
+        }
+        slots[at] = hash;
+        if (++size > slots.length / 2) {
+            grow();
+        }
+        return true;
+    }
+
+    boolean contains(String id) {
+        return slots[slotOf(hash(id))] != 0;
+    }
+
+    private long hash(String id) {
+        long hash = ByteBuffer.wrap(sha256.digest(id.getBytes(StandardCharsets.UTF_8)))
+                .getLong();
+        return hash == 0 ? 1 : hash;
+    }
+
+    /** Returns the index of the slot that contains the hash, or of the empty slot in which the hash would be stored. */
+    private int slotOf(long hash) {
+        int mask = slots.length - 1;
+        int at = (int) hash & mask;
+        while (slots[at] != 0 && slots[at] != hash) {
+            at = (at + 1) & mask;
+        }
+        return at;
+    }
+
+    private void grow() {
+        long[] before = slots;
+        int[] valuesBefore = values;
+        slots = new long[2 * before.length];
+        values = new int[2 * valuesBefore.length];
+        for (int i = 0; i < before.length; i++) {
+            if (before[i] != 0) {
+                int at = slotOf(before[i]);
+                slots[at] = before[i];
+                if (values.length > 0) {
+                    values[at] = valuesBefore[i];
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.hereabouts.world.importing;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule that derives an entity id from a feature of an imported file. Immutable.
+ *
+ * @param property the property or column that contains the id; null to use the feature's own id or its number
+ * @param prefix the text that is put before each id, such as {@code district/}; may be empty
+ * @param numbered true if the id is the feature's position in the file, counted from 1; requires a prefix and no
+ *     property
+ */
+public record IdRule(@Nullable String property, String prefix, boolean numbered) {
+
+    public IdRule {
+        if (numbered && property != null) {
+            throw new IllegalArgumentException("ids are numbered or come from a property, not both");
+        }
+        if (numbered && prefix.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "numbered ids need a prefix (--id-prefix), or the entities of two files would replace each other");
+        }
+    }
+
+    /** Creates a rule that reads ids from the features instead of numbering them. */
+    public IdRule(@Nullable String property, String prefix) {
+        this(property, prefix, false);
+    }
+
+    /** Returns the rule that uses the feature's own id, such as the {@code id} member of a GeoJSON Feature. */
+    public static IdRule ofFeature() {
+        return new IdRule(null, "");
+    }
+
+    /** Returns a rule that reads the id from the given property or column. */
+    public static IdRule ofProperty(String property) {
+        return new IdRule(property, "");
+    }
+
+    /** Returns a copy of this rule with the given prefix in place of the current prefix. */
+    public IdRule withPrefix(String before) {
+        return new IdRule(property, before, numbered);
+    }
+
+    /** Returns true if this rule uses the feature's own id, and neither a property nor the feature's number. */
+    public boolean takesFeatureId() {
+        return property == null && !numbered;
+    }
+
+    /**
+     * Returns the entity id of a feature, including the prefix, or null if the feature has no id.
+     *
+     * @param number the position of the feature in its file, counted from 1
+     */
+    @Nullable
+    String apply(long number, @Nullable String featureId, Map<String, String> properties) {
+        if (numbered) {
+            return prefix + number;
+        }
+        String id = property == null ? featureId : properties.get(property);
+        return id == null || id.isEmpty() ? null : prefix + id;
+    }
+
+    /**
+     * Returns the properties without the property {@code id}, if the entity id is taken from it. GIS tools would
+     * mistake that property for the entity id. A property with any other name is kept, because filters and labels may
+     * use it.
+     */
+    Map<String, String> withoutId(Map<String, String> properties) {
+        if (!"id".equals(property)) {
+            return properties;
+        }
+        Map<String, String> others = new HashMap<>(properties);
+        others.remove(property);
+        return others;
+    }
+
+    /** Returns a list that contains the prefix, or an empty list if there is no prefix. */
+    public List<String> prefixes() {
+        return prefix.isEmpty() ? List.of() : List.of(prefix);
+    }
+
+    /** Returns the part of an error message that explains why this rule finds no id in a feature. */
+    String whyNone() {
+        return property == null
+                ? "the feature has none; use --id PROPERTY or --number-ids"
+                : "property '" + property + "' is missing or empty";
+    }
+}

@@ -1,0 +1,21 @@
+package io.hereabouts.world.importing;
+
+/** A listener for the progress of reading a file. It is called on the reading thread. */
+@FunctionalInterface
+public interface ReadProgress {
+
+    /** A listener that ignores all progress. */
+    ReadProgress NONE = (bytes, of) -> {};
+
+    /**
+     * Reports the progress so far.
+     *
+     * @param bytes the number of bytes read from disk, before decompression; if a file is read in several passes, each
+     *     pass counts
+     * @param of the expected final value of {@code bytes}, or -1 if it is unknown
+     */
+    void read(long bytes, long of);
+
+    /** Reports that a whole feature has been read, for a listener that limits the size of features. */
+    default void featureEnded() {}
+}

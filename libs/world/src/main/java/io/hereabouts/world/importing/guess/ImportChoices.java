@@ -1,0 +1,164 @@
+package io.hereabouts.world.importing.guess;
+
+import static io.hereabouts.world.importing.guess.ImportOption.CATEGORY;
+import static io.hereabouts.world.importing.guess.ImportOption.CATEGORY_PROPERTY;
+import static io.hereabouts.world.importing.guess.ImportOption.CATEGORY_UNDER;
+import static io.hereabouts.world.importing.guess.ImportOption.DECIMAL_COMMA;
+import static io.hereabouts.world.importing.guess.ImportOption.DUPLICATE_IDS;
+import static io.hereabouts.world.importing.guess.ImportOption.ENCODING;
+import static io.hereabouts.world.importing.guess.ImportOption.ID;
+import static io.hereabouts.world.importing.guess.ImportOption.ID_PREFIX;
+import static io.hereabouts.world.importing.guess.ImportOption.LAT;
+import static io.hereabouts.world.importing.guess.ImportOption.LON;
+import static io.hereabouts.world.importing.guess.ImportOption.MOVING;
+import static io.hereabouts.world.importing.guess.ImportOption.MULTILINE;
+import static io.hereabouts.world.importing.guess.ImportOption.NAME;
+import static io.hereabouts.world.importing.guess.ImportOption.NUMBER_IDS;
+import static io.hereabouts.world.importing.guess.ImportOption.OSM;
+import static io.hereabouts.world.importing.guess.ImportOption.REPAIR;
+import static io.hereabouts.world.importing.guess.ImportOption.SEPARATOR;
+import static io.hereabouts.world.importing.guess.ImportOption.WKT;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.world.importing.CategoryRule;
+import io.hereabouts.world.importing.CsvLayout;
+import io.hereabouts.world.importing.IdRule;
+import io.hereabouts.world.importing.ImportRules;
+import io.hereabouts.world.importing.ImportRules.DuplicateIds;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The option values of one import. The values never contradict each other, but options may be unset so that
+ * {@link ImportGuess} can choose them. Immutable.
+ *
+ * @param values the values, in the declaration order of {@link ImportOption}; a flag is present only if it is
+ *     {@code true}
+ */
+public record ImportChoices(Map<ImportOption, String> values) {
+
+    /**
+     * Validates the values, and removes flags that are {@code false}.
+     *
+     * @throws IllegalArgumentException if a value is invalid or options contradict each other; the message names the
+     *     options
+     */
+    public ImportChoices {
+        Map<ImportOption, String> kept = new EnumMap<>(ImportOption.class);
+        values.forEach((option, value) -> {
+            require(!option.isFlag() || value.matches("true|false"), "--" + option.key() + ": expected true or false");
+            if (!option.isFlag() || value.equals("true")) {
+                kept.put(option, value);
+            }
+        });
+        require(
+                !kept.containsKey(WKT) || !(kept.containsKey(LON) || kept.containsKey(LAT)),
+                "give either --wkt, or --lon and --lat, but not both");
+        require(kept.containsKey(LON) == kept.containsKey(LAT), "--lon and --lat must be given together");
+        require(
+                Stream.of(CATEGORY, CATEGORY_PROPERTY, OSM)
+                                .filter(kept::containsKey)
+                                .count()
+                        <= 1,
+                "expected one of --category, --category-property, --osm and --osm-mapping");
+        require(
+                kept.getOrDefault(SEPARATOR, ",").matches("tab|[^\"\r\n\\x{10000}-\\x{10FFFF}]"),
+                "--separator: expected one character, or the word tab");
+        require(
+                kept.getOrDefault(DUPLICATE_IDS, "last").matches("last|first|refuse"),
+                "--duplicate-ids: expected last, first or refuse");
+        values = Collections.unmodifiableMap(kept);
+    }
+
+    /** Returns true if at least one of the given options is set. */
+    public boolean hasAny(ImportOption... options) {
+        return Stream.of(options).anyMatch(values::containsKey);
+    }
+
+    /** Returns true if one of the options that determine the categories is set. */
+    public boolean hasCategories() {
+        return hasAny(CATEGORY, CATEGORY_PROPERTY, OSM);
+    }
+
+    /** Returns a copy of these choices with one value added or replaced. */
+    public ImportChoices with(ImportOption option, String value) {
+        return with(Map.of(option, value));
+    }
+
+    ImportChoices with(Map<ImportOption, String> others) {
+        Map<ImportOption, String> more = new EnumMap<>(ImportOption.class);
+        more.putAll(values);
+        more.putAll(others);
+        return new ImportChoices(more);
+    }
+
+    /**
+     * Returns the import rules that these options describe. If no option determines the categories, they are derived
+     * from OpenStreetMap tags.
+     *
+     * @throws IllegalArgumentException if the category or the rule for ids is invalid
+     */
+    public ImportRules rules() {
+        DuplicateIds duplicates =
+                switch (values.getOrDefault(DUPLICATE_IDS, "last")) {
+                    case "first" -> DuplicateIds.FIRST_WINS;
+                    case "refuse" -> DuplicateIds.REFUSE;
+                    default -> DuplicateIds.LAST_WINS;
+                };
+        IdRule ids = new IdRule(values.get(ID), text(ID_PREFIX), hasAny(NUMBER_IDS));
+        return new ImportRules(ids, categories(), duplicates, hasAny(REPAIR), hasAny(MOVING), values.get(NAME), false);
+    }
+
+    private CategoryRule categories() {
+        if (hasAny(CATEGORY)) {
+            return CategoryRule.constant(Category.of(text(CATEGORY)));
+        }
+        return hasAny(CATEGORY_PROPERTY)
+                ? CategoryRule.ofProperty(text(CATEGORY_PROPERTY), text(CATEGORY_UNDER))
+                : CategoryRule.osmTags();
+    }
+
+    CsvLayout layout() {
+        CsvLayout.Place place = hasAny(WKT)
+                ? new CsvLayout.Wkt(text(WKT))
+                : hasAny(LON) ? new CsvLayout.LonLat(text(LON), text(LAT)) : new CsvLayout.Nowhere();
+        return new CsvLayout(
+                place,
+                Objects.requireNonNullElse(separator(), ','),
+                hasAny(DECIMAL_COMMA),
+                Objects.requireNonNullElse(encoding(), StandardCharsets.UTF_8),
+                hasAny(MULTILINE));
+    }
+
+    @Nullable
+    Character separator() {
+        return hasAny(SEPARATOR) ? text(SEPARATOR).replace("tab", "\t").charAt(0) : null;
+    }
+
+    @Nullable
+    Charset encoding() {
+        try {
+            return hasAny(ENCODING) ? Charset.forName(text(ENCODING)) : null;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "--encoding: '" + text(ENCODING) + "' is unknown, expected one such as UTF-8 or ISO-8859-1", e);
+        }
+    }
+
+    /** Returns the value of the option, or an empty string if the option is not set. */
+    String text(ImportOption option) {
+        return values.getOrDefault(option, "");
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}

@@ -1,9 +1,0 @@
-package io.hereabouts.resolver.explaining;
-
-/**
- * The answer to whether an entity or a location is in a neighborhood, with the reason.
- *
- * @param reason a human-readable sentence without a final period. It reveals ids, properties and distances from the
- *     world model.
- */
-public record Finding(boolean isInside, String reason) {}

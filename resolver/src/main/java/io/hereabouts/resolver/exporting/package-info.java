@@ -1,8 +1,0 @@
-/**
- * Writes the entities of a world model to GeoJSON files that can be imported again. Start reading at
- * {@link io.hereabouts.resolver.exporting.GeoJsonExport}.
- */
-@NullMarked
-package io.hereabouts.resolver.exporting;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The in-memory implementation of the world model, which is the default and needs no database. Start reading at
- * {@link io.hereabouts.resolver.world.memory.InMemoryWorld}.
- */
-@NullMarked
-package io.hereabouts.resolver.world.memory;
-
-import org.jspecify.annotations.NullMarked;
