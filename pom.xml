@@ -21,19 +21,16 @@
     <module>tests/testkit</module>
     <module>schemas</module>
     <module>libs/runtime</module>
-    <module>libs/world</module>
     <module>mqtt-bridge</module>
+    <module>libs/world</module>
     <module>resolver</module>
     <module>streams-router</module>
     <module>tracker</module>
-    <module>replay</module>
-    <module>connect</module>
-    <module>overlay</module>
-    <module>field</module>
+    <module>connectors</module>
+    <module>field-edge</module>
     <module>console</module>
-    <module>launcher</module>
-    <module>perf</module>
     <module>cli</module>
+    <module>perf</module>
   </modules>
 
   <properties>
@@ -144,12 +141,9 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-tracker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-mqtt-bridge</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-replay</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connect</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-overlay</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-field</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connectors</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-field-edge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-console</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-launcher</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-perf</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-testkit</artifactId><version>${project.version}</version></dependency>

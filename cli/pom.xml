@@ -9,19 +9,77 @@
   </parent>
   <artifactId>hereabouts-cli</artifactId>
   <name>Hereabouts: cli</name>
-  <description>The hereabouts command</description>
+  <description>The hereabouts command, which wires the other modules into processes, and the demo</description>
 
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-launcher</artifactId>
+      <artifactId>hereabouts-resolver</artifactId>
     </dependency>
     <dependency>
-      <!-- The benchmarks are on the class path only for "hereabouts perf" and for the help. CommandTree loads them by
-           name. -->
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-perf</artifactId>
+      <artifactId>hereabouts-streams-router</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-tracker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-mqtt-bridge</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.hivemq</groupId>
+      <artifactId>hivemq-community-edition-embedded</artifactId>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-connectors</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-field-edge</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka_2.13</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-metadata</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-server-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>jul-to-slf4j</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.hivemq</groupId>
+      <artifactId>hivemq-mqtt-client</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -34,6 +92,11 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-test-common-runtime</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -22,12 +22,9 @@
     <!-- JaCoCo's aggregate report covers only the modules that are named here in compile scope. -->
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cli</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-perf</artifactId></dependency>
-    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-launcher</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-console</artifactId></dependency>
-    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-field</artifactId></dependency>
-    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-overlay</artifactId></dependency>
-    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connect</artifactId></dependency>
-    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-replay</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-field-edge</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connectors</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-tracker</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-resolver</artifactId></dependency>

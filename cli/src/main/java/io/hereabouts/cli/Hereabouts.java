@@ -79,18 +79,32 @@ public final class Hereabouts {
     static final int USAGE = 2;
 
     public static void main(String[] args) {
+        run(commandLine(), args);
+    }
+
+    /** Executes the command that the arguments select, and exits the JVM with its exit code. */
+    public static void run(CommandLine commands, String[] args) {
         OutOfMemoryExit.watchUncaughtExceptions();
         // The output is always UTF-8. Without a locale, as in a cron job, Java would print '?' for non-ASCII
         // characters.
-        System.exit(commandLine()
-                .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
+        System.exit(commands.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
                 .execute(args));
     }
 
-    static CommandLine commandLine() {
-        return new CommandLine(new Hereabouts())
-                .setCaseInsensitiveEnumValuesAllowed(true)
+    /**
+     * Returns the tree of commands.
+     *
+     * @param more the picocli classes of further top-level commands, which a tool such as {@code perf} adds
+     */
+    public static CommandLine commandLine(Class<?>... more) {
+        CommandLine commands = new CommandLine(new Hereabouts());
+        for (Class<?> type : more) {
+            CommandLine command = new CommandLine(type);
+            CommandTree.addHelp(command.getCommandSpec(), false);
+            commands.addSubcommand(command);
+        }
+        return commands.setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Hereabouts::wrongUse)
                 .setExecutionExceptionHandler(Hereabouts::failed);
     }

@@ -46,7 +46,6 @@ class HelpTest {
     @Test
     void shouldShowExamplesThatParseInTheHelpOfEveryCommand() {
         CommandLine root = Hereabouts.commandLine();
-        assertThat(root.getSubcommands()).containsKey("perf");
         for (CommandLine command : withSubcommands(root).toList()) {
             String help = command.getUsageMessage(CommandLine.Help.Ansi.OFF);
             List<CommandLine> invoked = help.lines()

@@ -1,5 +1,6 @@
 package io.hereabouts.perf;
 
+import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.perf.chaos.ChaosCommand;
 import io.hereabouts.perf.e2e.E2eCommand;
 import io.hereabouts.perf.geofences.GeofencesBenchmark;
@@ -37,6 +38,12 @@ import picocli.CommandLine.Command;
         },
         footer = {"hereabouts perf smoke", "hereabouts perf e2e publish"})
 public final class PerfCommand {
+
+    /** Runs the {@code hereabouts} command with {@code perf} as a further subcommand. */
+    public static void main(String[] args) {
+        Hereabouts.run(Hereabouts.commandLine(PerfCommand.class), args);
+    }
+
     /**
      * Parses the arguments of {@code perf} and returns the benchmark that they select, without running it.
      *

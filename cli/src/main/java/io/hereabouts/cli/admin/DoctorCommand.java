@@ -2,8 +2,8 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.field.FieldStatus;
-import io.hereabouts.launcher.Wiring;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.util.List;

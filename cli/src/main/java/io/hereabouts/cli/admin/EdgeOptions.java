@@ -7,7 +7,7 @@ import io.hereabouts.cli.common.CredentialOptions;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
-import io.hereabouts.launcher.Wiring;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;

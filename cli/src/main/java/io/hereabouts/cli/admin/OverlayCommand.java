@@ -1,8 +1,8 @@
 package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.InputException;
+import io.hereabouts.field.overlay.transport.GroupKeys;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.overlay.transport.GroupKeys;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;

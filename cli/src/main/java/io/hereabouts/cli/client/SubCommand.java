@@ -13,7 +13,7 @@ import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.Plural;
-import io.hereabouts.connect.Envelopes;
+import io.hereabouts.connectors.Envelopes;
 import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.runtime.settings.DurationConverter;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;

@@ -1,8 +1,8 @@
 package io.hereabouts.cli.common;
 
-import io.hereabouts.launcher.Wiring;
-import io.hereabouts.launcher.WorldSource;
-import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.cli.launcher.WorldSource;
+import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.settings.InvalidSettingsException;

@@ -2,11 +2,11 @@ package io.hereabouts.cli.connect;
 
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.run.ComponentProcess;
-import io.hereabouts.connect.ConnectorConfig;
-import io.hereabouts.connect.RegistryClient;
-import io.hereabouts.connect.UserTopic;
-import io.hereabouts.launcher.Component;
+import io.hereabouts.connectors.ConnectorConfig;
+import io.hereabouts.connectors.RegistryClient;
+import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;

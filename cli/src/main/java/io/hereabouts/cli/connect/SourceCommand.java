@@ -1,12 +1,12 @@
 package io.hereabouts.cli.connect;
 
 import io.hereabouts.cli.common.InputException;
-import io.hereabouts.connect.ConnectorConfig;
-import io.hereabouts.connect.SourceConfig;
-import io.hereabouts.connect.UserTopic;
-import io.hereabouts.replay.EventWindow;
-import io.hereabouts.replay.InvalidMappingException;
-import io.hereabouts.replay.Mapping;
+import io.hereabouts.connectors.ConnectorConfig;
+import io.hereabouts.connectors.SourceConfig;
+import io.hereabouts.connectors.UserTopic;
+import io.hereabouts.connectors.replay.EventWindow;
+import io.hereabouts.connectors.replay.InvalidMappingException;
+import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
 import java.nio.file.Files;

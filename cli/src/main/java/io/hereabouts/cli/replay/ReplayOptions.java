@@ -1,11 +1,11 @@
 package io.hereabouts.cli.replay;
 
 import io.hereabouts.cli.common.InputException;
-import io.hereabouts.replay.EventWindow;
-import io.hereabouts.replay.Mapping;
-import io.hereabouts.replay.Pace;
-import io.hereabouts.replay.ReplayConfig;
-import io.hereabouts.replay.Speed;
+import io.hereabouts.connectors.replay.EventWindow;
+import io.hereabouts.connectors.replay.Mapping;
+import io.hereabouts.connectors.replay.Pace;
+import io.hereabouts.connectors.replay.ReplayConfig;
+import io.hereabouts.connectors.replay.Speed;
 import io.hereabouts.runtime.settings.DurationConverter;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.hereabouts.cli.replay;
 
 import io.hereabouts.cli.common.Terminal;
-import io.hereabouts.replay.ReplayProgress;
-import io.hereabouts.replay.RowWarning;
+import io.hereabouts.connectors.replay.ReplayProgress;
+import io.hereabouts.connectors.replay.RowWarning;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;

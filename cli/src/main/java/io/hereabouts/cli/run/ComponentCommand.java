@@ -1,7 +1,7 @@
 package io.hereabouts.cli.run;
 
 import io.hereabouts.cli.common.SettingsOptions;
-import io.hereabouts.launcher.Component;
+import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,9 +1,9 @@
 package io.hereabouts.cli.run;
 
 import io.hereabouts.cli.common.FailedException;
-import io.hereabouts.launcher.Component;
-import io.hereabouts.launcher.ShutdownHook;
-import io.hereabouts.launcher.StartException;
+import io.hereabouts.cli.launcher.Component;
+import io.hereabouts.cli.launcher.ShutdownHook;
+import io.hereabouts.cli.launcher.StartException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.io.PrintWriter;

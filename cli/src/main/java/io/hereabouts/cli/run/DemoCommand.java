@@ -2,12 +2,12 @@ package io.hereabouts.cli.run;
 
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.ShutdownHook;
-import io.hereabouts.launcher.StartException;
-import io.hereabouts.launcher.demo.Demo;
-import io.hereabouts.launcher.demo.FieldDemo;
-import io.hereabouts.launcher.demo.town.Town;
+import io.hereabouts.cli.demo.Demo;
+import io.hereabouts.cli.demo.FieldDemo;
+import io.hereabouts.cli.demo.town.Town;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.ShutdownHook;
+import io.hereabouts.cli.launcher.StartException;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.DurationConverter;

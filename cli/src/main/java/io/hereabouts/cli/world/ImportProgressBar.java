@@ -1,7 +1,7 @@
 package io.hereabouts.cli.world;
 
 import io.hereabouts.cli.common.Terminal;
-import io.hereabouts.launcher.WorldImport;
+import io.hereabouts.cli.launcher.WorldImport;
 import io.hereabouts.world.importing.Feature;
 import java.io.PrintWriter;
 import me.tongfei.progressbar.ProgressBar;

@@ -1,8 +1,9 @@
 package io.hereabouts.perf.chaos;
 
-import io.hereabouts.launcher.Component.Kind;
-import io.hereabouts.launcher.Wiring;
-import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.cli.launcher.Component.Kind;
+import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.cli.launcher.WorldTarget;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.chaos.Step.Part;
 import io.hereabouts.perf.harness.KafkaCluster;
@@ -10,7 +11,6 @@ import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.TempDirectory;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;

@@ -1,6 +1,6 @@
 package io.hereabouts.perf.chaos;
 
-import io.hereabouts.launcher.Wiring;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;

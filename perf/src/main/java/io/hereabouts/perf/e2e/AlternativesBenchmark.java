@@ -1,5 +1,6 @@
 package io.hereabouts.perf.e2e;
 
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.GridWorld;
@@ -8,7 +9,6 @@ import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.PostgisOptions;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

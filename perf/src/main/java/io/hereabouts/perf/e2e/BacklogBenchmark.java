@@ -1,6 +1,7 @@
 package io.hereabouts.perf.e2e;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.field.FieldStatus;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Measurement;
@@ -9,7 +10,6 @@ import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Http;

@@ -1,11 +1,11 @@
 package io.hereabouts.perf.e2e;
 
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.ProcessUsage;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.process.ChildProcess;

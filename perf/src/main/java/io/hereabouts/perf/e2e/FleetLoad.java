@@ -2,9 +2,9 @@ package io.hereabouts.perf.e2e;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;

@@ -1,9 +1,9 @@
 package io.hereabouts.perf.e2e;
 
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

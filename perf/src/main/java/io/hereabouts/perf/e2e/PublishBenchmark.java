@@ -1,12 +1,12 @@
 package io.hereabouts.perf.e2e;
 
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

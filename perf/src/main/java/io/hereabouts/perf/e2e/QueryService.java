@@ -2,10 +2,10 @@ package io.hereabouts.perf.e2e;
 
 import com.hivemq.client.mqtt.datatypes.MqttTopic;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.GridWorld;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.hereabouts.perf.e2e;
 
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.DelayingNetwork;
 import io.hereabouts.perf.harness.KafkaCluster;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.TempDirectory;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

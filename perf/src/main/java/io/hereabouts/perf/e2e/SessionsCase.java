@@ -1,6 +1,6 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.launcher.Wiring;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.ProcessUsage;
 import io.hereabouts.runtime.kafka.TopicReader;

@@ -1,12 +1,12 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.launcher.Wiring;
+import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.TempDirectory;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;

@@ -1,7 +1,7 @@
 package io.hereabouts.perf.e2e;
 
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.Benchmark;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

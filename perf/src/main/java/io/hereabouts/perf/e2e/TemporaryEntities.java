@@ -1,6 +1,6 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;

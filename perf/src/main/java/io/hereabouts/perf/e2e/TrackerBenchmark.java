@@ -1,7 +1,7 @@
 package io.hereabouts.perf.e2e;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import io.hereabouts.launcher.Wiring;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;

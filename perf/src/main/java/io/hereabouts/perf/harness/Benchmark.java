@@ -1,6 +1,6 @@
 package io.hereabouts.perf.harness;
 
-import io.hereabouts.launcher.ShutdownHook;
+import io.hereabouts.cli.launcher.ShutdownHook;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.reflect.Field;

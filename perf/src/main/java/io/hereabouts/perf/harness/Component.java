@@ -5,16 +5,16 @@ import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
-import io.hereabouts.connect.ConnectorConfig;
-import io.hereabouts.connect.SinkConfig;
-import io.hereabouts.connect.SourceConfig;
-import io.hereabouts.connect.UserTopic;
-import io.hereabouts.launcher.Component.Kind;
-import io.hereabouts.launcher.EmbeddedKafka;
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.Wiring;
+import io.hereabouts.cli.launcher.Component.Kind;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.connectors.ConnectorConfig;
+import io.hereabouts.connectors.SinkConfig;
+import io.hereabouts.connectors.SourceConfig;
+import io.hereabouts.connectors.UserTopic;
+import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.replay.Mapping;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -83,7 +83,7 @@ enum Component {
     PART {
         @Override
         Running start(List<String> arguments) throws Exception {
-            io.hereabouts.launcher.Component part = io.hereabouts.launcher.Component.start(
+            io.hereabouts.cli.launcher.Component part = io.hereabouts.cli.launcher.Component.start(
                     Kind.valueOf(arguments.get(0)),
                     settings(arguments.subList(1, arguments.size())),
                     System.err::println);
@@ -150,8 +150,8 @@ enum Component {
     abstract Running start(List<String> arguments) throws Exception;
 
     private static Running connector(ConnectorConfig config, List<String> settings) throws Exception {
-        io.hereabouts.launcher.Component part =
-                io.hereabouts.launcher.Component.start(config, settings(settings), waits -> {});
+        io.hereabouts.cli.launcher.Component part =
+                io.hereabouts.cli.launcher.Component.start(config, settings(settings), waits -> {});
         return new Running(part, Map.of("http", part.httpPort()));
     }
 

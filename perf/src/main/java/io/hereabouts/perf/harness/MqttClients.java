@@ -2,7 +2,7 @@ package io.hereabouts.perf.harness;
 
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;

@@ -1,10 +1,9 @@
 package io.hereabouts.perf.harness;
 
-import io.hereabouts.launcher.Component.Kind;
-import io.hereabouts.replay.mqtt.MqttAddress;
+import io.hereabouts.cli.launcher.Component.Kind;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
-import java.io.File;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -86,9 +85,7 @@ public final class Processes {
      */
     public static ChildProcess stack(Path lib, Map<String, String> settings)
             throws MeasurementException, InterruptedException {
-        return startIsolated(measured(Component.STACK)
-                .classPath(lib + "/*" + File.pathSeparator + lib.resolve("perf") + "/*")
-                .settings(settings));
+        return startIsolated(measured(Component.STACK).classPath(lib + "/*").settings(settings));
     }
 
     /**

@@ -1,14 +1,14 @@
 package io.hereabouts.perf.mobility;
 
-import io.hereabouts.overlay.Codec;
-import io.hereabouts.overlay.Entry;
-import io.hereabouts.overlay.Filter;
-import io.hereabouts.overlay.Message;
-import io.hereabouts.overlay.Protocol;
-import io.hereabouts.overlay.VersionVector;
-import io.hereabouts.overlay.mft.Mft;
-import io.hereabouts.overlay.replicate.MemoryJournal;
-import io.hereabouts.overlay.replicate.Replicate;
+import io.hereabouts.field.overlay.Codec;
+import io.hereabouts.field.overlay.Entry;
+import io.hereabouts.field.overlay.Filter;
+import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.Protocol;
+import io.hereabouts.field.overlay.VersionVector;
+import io.hereabouts.field.overlay.mft.Mft;
+import io.hereabouts.field.overlay.replicate.MemoryJournal;
+import io.hereabouts.field.overlay.replicate.Replicate;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.hereabouts.perf.mobility;
 
-import io.hereabouts.overlay.Codec;
-import io.hereabouts.overlay.Entry;
-import io.hereabouts.overlay.Filter;
-import io.hereabouts.overlay.Message;
-import io.hereabouts.overlay.VersionVector;
-import io.hereabouts.overlay.mft.MftSubscriber;
+import io.hereabouts.field.overlay.Codec;
+import io.hereabouts.field.overlay.Entry;
+import io.hereabouts.field.overlay.Filter;
+import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.VersionVector;
+import io.hereabouts.field.overlay.mft.MftSubscriber;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,15 +1,15 @@
 package io.hereabouts.perf.world;
 
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.StartException;
-import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.StartException;
+import io.hereabouts.cli.launcher.WorldTarget;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.GridWorld;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.TempDirectory;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;

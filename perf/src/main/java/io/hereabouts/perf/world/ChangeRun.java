@@ -1,6 +1,7 @@
 package io.hereabouts.perf.world;
 
-import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.cli.launcher.WorldTarget;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.GridWorld;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
@@ -8,7 +9,6 @@ import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
-import io.hereabouts.replay.mqtt.MqttAddress;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.world.WorldUnavailableException;
 import io.micrometer.core.instrument.Counter;

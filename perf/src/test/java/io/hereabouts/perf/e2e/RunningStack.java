@@ -1,7 +1,7 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.WorldSource;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.security.PasswordHash;
-import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.settings.Settings;

@@ -20,8 +20,7 @@ class DependencyRulesTest {
         "io.hereabouts.router..",
         "io.hereabouts.tracker..",
         "io.hereabouts.bridge..",
-        "io.hereabouts.replay..",
-        "io.hereabouts.connect..",
+        "io.hereabouts.connectors..",
         "io.hereabouts.field..",
         "io.hereabouts.console.."
     };
@@ -42,7 +41,7 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule schemasAndRuntimeSeeNoFeature = noClasses()
             .that()
-            .resideInAnyPackage("io.hereabouts.schemas..", "io.hereabouts.runtime..")
+            .resideInAnyPackage("io.hereabouts.schemas..", "io.hereabouts.runtime..", "io.hereabouts.world..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(FEATURES);
@@ -50,10 +49,10 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule overlaySeesTheModelOnly = noClasses()
             .that()
-            .resideInAPackage("io.hereabouts.overlay..")
+            .resideInAPackage("io.hereabouts.field.overlay..")
             .should()
             .dependOnClassesThat(resideInAPackage("io.hereabouts..")
-                    .and(resideOutsideOfPackages("io.hereabouts.overlay..", "io.hereabouts.model..")));
+                    .and(resideOutsideOfPackages("io.hereabouts.field.overlay..", "io.hereabouts.model..")));
 
     @ArchTest
     static final ArchRule fieldEdgeHasNoKafkaClient = noClasses()
@@ -65,7 +64,7 @@ class DependencyRulesTest {
 
     @ArchTest
     static final ArchRule featuresDoNotSeeEachOther = slices().matching(
-                    "io.hereabouts.(resolver|router|bridge|replay)..")
+                    "io.hereabouts.(resolver|router|bridge|connectors|tracker)..")
             .should()
             .notDependOnEachOther();
 
@@ -75,11 +74,7 @@ class DependencyRulesTest {
             .resideInAnyPackage(FEATURES)
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.hereabouts.launcher..",
-                    "io.hereabouts.cli..",
-                    "io.hereabouts.perf..",
-                    "io.hereabouts.testkit..");
+            .resideInAnyPackage("io.hereabouts.cli..", "io.hereabouts.perf..", "io.hereabouts.testkit..");
 
     @ArchTest
     static final ArchRule onlyTheBridgeSeesTheBroker = noClasses()

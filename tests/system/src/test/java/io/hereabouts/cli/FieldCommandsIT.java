@@ -3,7 +3,7 @@ package io.hereabouts.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import io.hereabouts.launcher.Component;
+import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Ports;

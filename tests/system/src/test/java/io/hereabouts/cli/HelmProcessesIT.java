@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.security.PasswordHash;
-import io.hereabouts.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.PemFiles;
 import io.hereabouts.testkit.kafka.KafkaSecurity;

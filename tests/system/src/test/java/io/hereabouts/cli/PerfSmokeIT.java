@@ -2,6 +2,7 @@ package io.hereabouts.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.perf.PerfCommand;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ class PerfSmokeIT {
     }
 
     private static void expect(int exitCode, String... args) throws InterruptedException {
-        try (ChildProcess process = Jvm.of("perf", Hereabouts.class)
+        try (ChildProcess process = Jvm.of("perf", PerfCommand.class)
                 .options(List.of(
                         "-Xmx2g", "-Dlogback.configurationFile=hereabouts-logback.xml", "-Dfile.encoding=UTF-8"))
                 .arguments((Object[]) args)

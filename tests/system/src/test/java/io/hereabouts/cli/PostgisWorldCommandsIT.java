@@ -3,7 +3,7 @@ package io.hereabouts.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.postgis.PostgisConnection;

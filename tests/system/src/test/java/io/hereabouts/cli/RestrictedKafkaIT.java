@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.Wiring;
-import io.hereabouts.launcher.WorldSource;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.KafkaConnection;

@@ -34,7 +34,7 @@ class ScriptIT {
         Files.copy(
                 Path.of("../..", "hereabouts"),
                 Files.createDirectory(home.resolve("bin")).resolve("hereabouts"));
-        Files.createDirectories(home.resolve("lib/perf"));
+        Files.createDirectories(home.resolve("lib"));
     }
 
     @Test
@@ -65,16 +65,6 @@ class ScriptIT {
                 .contains("-XX:+UseG1GC", "-XX:TieredStopAtLevel=4", "-XX:MaxHeapSize=67108864");
         assertThat(flags("-XX:+UseTransparentHugePages -XX:+UseGCOverheadLimit", "router"))
                 .contains(PARALLEL);
-    }
-
-    @Test
-    void shouldKeepTheBenchmarksOffTheClassPathOfServers() throws IOException {
-        String jmh =
-                Files.createFile(home.resolve("lib/perf/jmh.jar")).toRealPath().toString();
-
-        assertThat(flags("-XshowSettings:properties", "perf", "smoke")).contains(jmh);
-        assertThat(flags("-XshowSettings:properties", "edge", "--config", "perf"))
-                .doesNotContain(jmh);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.launcher.demo.town.Town;
+import io.hereabouts.cli.demo.town.Town;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.testkit.oracle.Oracle;

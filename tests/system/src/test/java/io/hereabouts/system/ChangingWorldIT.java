@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;

@@ -1,7 +1,7 @@
 package io.hereabouts.system;
 
-import io.hereabouts.launcher.Component;
-import io.hereabouts.launcher.StartException;
+import io.hereabouts.cli.launcher.Component;
+import io.hereabouts.cli.launcher.StartException;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;

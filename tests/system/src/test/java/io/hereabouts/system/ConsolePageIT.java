@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.security.PasswordHash;
-import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;

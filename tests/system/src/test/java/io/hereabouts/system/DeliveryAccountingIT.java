@@ -2,7 +2,7 @@ package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.launcher.expansion.PartitionExpansion;
+import io.hereabouts.cli.expansion.PartitionExpansion;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.testkit.city.CityClients;

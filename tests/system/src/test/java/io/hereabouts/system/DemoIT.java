@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.demo.Demo;
-import io.hereabouts.launcher.demo.FieldDemo;
-import io.hereabouts.launcher.demo.town.Town;
+import io.hereabouts.cli.demo.Demo;
+import io.hereabouts.cli.demo.FieldDemo;
+import io.hereabouts.cli.demo.town.Town;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.testkit.mqtt.MqttTestClient;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.bridge.security.PasswordHash;
-import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;

@@ -2,7 +2,7 @@ package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.system.SmallDisk.SmallFileSystem;

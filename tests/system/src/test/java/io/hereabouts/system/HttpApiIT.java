@@ -11,7 +11,7 @@ import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.MvtReader;
 import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.TagKeyValueMapConverter;
 import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.bridge.security.PasswordHash;
-import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.fuzz.HostileGeometries;

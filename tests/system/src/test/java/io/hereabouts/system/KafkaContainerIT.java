@@ -2,9 +2,9 @@ package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.demo.Demo;
-import io.hereabouts.launcher.demo.town.Town;
+import io.hereabouts.cli.demo.Demo;
+import io.hereabouts.cli.demo.town.Town;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.testkit.postgis.TestPostgis;

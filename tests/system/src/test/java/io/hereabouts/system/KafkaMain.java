@@ -1,6 +1,6 @@
 package io.hereabouts.system;
 
-import io.hereabouts.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.testkit.process.ParentProcess;
 import java.nio.file.Path;
 import java.util.Map;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.launcher.Component;
-import io.hereabouts.launcher.EmbeddedKafka;
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.StartException;
+import io.hereabouts.cli.launcher.Component;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.StartException;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.OpsEndpoint;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.MqttClientState;
-import io.hereabouts.launcher.EmbeddedKafka;
-import io.hereabouts.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.testkit.city.SeededCity;

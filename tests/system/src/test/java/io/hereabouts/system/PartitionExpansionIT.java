@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.expansion.PartitionExpansion;
+import io.hereabouts.cli.expansion.PartitionExpansion;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.settings.Settings;

@@ -3,9 +3,9 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.launcher.EmbeddedKafka;
-import io.hereabouts.launcher.Wiring;
-import io.hereabouts.launcher.expansion.PartitionExpansion;
+import io.hereabouts.cli.expansion.PartitionExpansion;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.settings.Settings;

@@ -1,8 +1,8 @@
 package io.hereabouts.system;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.launcher.EmbeddedKafka;
-import io.hereabouts.launcher.Wiring;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;

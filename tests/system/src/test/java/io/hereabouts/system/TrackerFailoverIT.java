@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.expansion.PartitionExpansion;
+import io.hereabouts.cli.expansion.PartitionExpansion;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;

@@ -2,7 +2,7 @@ package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.record.SchemaIds;

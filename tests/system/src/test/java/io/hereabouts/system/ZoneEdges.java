@@ -1,7 +1,7 @@
 package io.hereabouts.system;
 
-import io.hereabouts.launcher.EmbeddedStack;
-import io.hereabouts.launcher.WorldTarget;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;

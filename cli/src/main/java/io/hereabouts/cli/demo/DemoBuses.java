@@ -1,0 +1,199 @@
+package io.hereabouts.cli.demo;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.cli.demo.town.BusLine;
+import io.hereabouts.cli.demo.town.Town;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.Geometry;
+
+/**
+ * Simulates buses that drive along the town's lines and publish their position once a second, and subscribes to the
+ * enter and exit events of the depot. One bus breaks down shortly after the start and stops publishing. Not
+ * thread-safe; the buses run on an internal timer thread.
+ */
+final class DemoBuses {
+
+    static final String SUBSCRIBER = "depot";
+
+    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+    private static final int BUSES_PER_LINE = 4;
+    private static final int REPORTS_BEFORE_BREAKDOWN = 3;
+
+    /**
+     * The shift between the timetables of consecutive lines. It is chosen so that when the demo starts, one bus is
+     * leaving the depot, one is waiting there, and one is about to arrive.
+     */
+    private static final int SECONDS_BETWEEN_LINES = 90;
+
+    /**
+     * The number of positions that the buses published, and the numbers of expected and delivered depot events.
+     *
+     * @param isExact whether exactly the expected events of each bus arrived, in order
+     */
+    record Totals(long published, long expected, long delivered, boolean isExact) {}
+
+    private final List<Bus> buses = new ArrayList<>();
+    private final PhysicalEntity depot;
+    private final Mqtt5AsyncClient publisher;
+    private final Mqtt5AsyncClient subscriber;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final Semaphore arrivals = new Semaphore(0);
+    private long seconds;
+    private long published;
+
+    DemoBuses(Town town, String host, int port) {
+        this.depot = town.all("site/depot").get(0);
+        List<BusLine> lines = town.busLines();
+        for (int i = 0; i < lines.size(); i++) {
+            for (int place = 0; place < BUSES_PER_LINE; place++) {
+                int start = lines.get(i).trip().size() * place / BUSES_PER_LINE - i * SECONDS_BETWEEN_LINES;
+                buses.add(new Bus(buses.size() + 1, lines.get(i), start, Long.MAX_VALUE));
+            }
+        }
+        buses.add(
+                new Bus(buses.size() + 1, lines.get(0), lines.get(0).trip().size() * 3 / 8, REPORTS_BEFORE_BREAKDOWN));
+        this.publisher = Mqtt5Client.builder()
+                .identifier("buses")
+                .serverHost(host)
+                .serverPort(port)
+                .buildAsync();
+        this.subscriber = Mqtt5Client.builder()
+                .identifier(SUBSCRIBER)
+                .serverHost(host)
+                .serverPort(port)
+                .buildAsync();
+    }
+
+    /** Subscribes to the depot's events, and starts the buses. They run until {@link #stop}. */
+    void start(Consumer<String> print) {
+        subscriber.publishes(MqttGlobalPublishFilter.ALL, publish -> received(publish, print));
+        subscriber.connect().join();
+        String fence = "ENTITY (" + depot.id().value() + ")";
+        subscriber
+                .subscribe(MqttPackets.subscription(
+                        "vehicles/#",
+                        MqttQos.AT_LEAST_ONCE,
+                        NAMES.geofence(),
+                        fence,
+                        NAMES.geofenceId(),
+                        SUBSCRIBER,
+                        NAMES.detect(),
+                        "enter,exit",
+                        NAMES.hysteresis(),
+                        "0"))
+                .join();
+        print.accept("subscribed " + SUBSCRIBER + ": buses on vehicles/# that enter or exit " + fence);
+        publisher.connect().join();
+        var unused = timer.scheduleAtFixedRate(this::drive, 0, 1, TimeUnit.SECONDS);
+    }
+
+    private void drive() {
+        for (Bus bus : buses) {
+            if (seconds >= bus.reports) {
+                continue;
+            }
+            BusLine.Report report = bus.reportAt(seconds);
+            Location at = report.location();
+            Geometry point = depot.geometry().getFactory().createPoint(new Coordinate(at.lon(), at.lat()));
+            boolean wasInside = bus.expected.size() % 2 == 1;
+            if (depot.geometry().covers(point) != wasInside) {
+                bus.expected.add((wasInside ? "exit " : "enter ") + SUBSCRIBER);
+            }
+            // A failed publish is ignored. If it causes a missing event, the totals show that.
+            publisher
+                    .publish(MqttPackets.message(
+                            "vehicles/" + bus.id,
+                            MqttQos.AT_LEAST_ONCE,
+                            payload(bus.line, report),
+                            NAMES.entity(),
+                            bus.id,
+                            NAMES.location(),
+                            at.toString()))
+                    .exceptionally(e -> null)
+                    .join();
+            published++;
+        }
+        seconds++;
+    }
+
+    private static String payload(BusLine line, BusLine.Report report) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("line", line.name())
+                .put("speed", report.speed())
+                .put("next_stop", report.nextStop())
+                .put("doors", report.doorsOpen() ? "open" : "closed")
+                .put("passengers", report.passengers())
+                .toString();
+    }
+
+    private void received(Mqtt5Publish publish, Consumer<String> print) {
+        String event = String.join(", ", MqttPackets.propertyValues(publish, NAMES.detect()));
+        for (Bus bus : buses) {
+            if (bus.id.equals(MqttPackets.propertyValue(publish, NAMES.entity()))) {
+                print.accept(String.format("%-12s %-18s %s", SUBSCRIBER, bus.id, event));
+                bus.delivered.add(event);
+                arrivals.release();
+            }
+        }
+    }
+
+    /** Stops the buses, and waits for their last events. */
+    Totals stop(Duration timeout) throws InterruptedException {
+        timer.shutdown();
+        boolean stopped = timer.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        int expected = buses.stream().mapToInt(bus -> bus.expected.size()).sum();
+        boolean arrived = stopped && arrivals.tryAcquire(expected, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        publisher.disconnect().exceptionally(e -> null).join();
+        subscriber.disconnect().exceptionally(e -> null).join();
+        return new Totals(
+                published,
+                expected,
+                buses.stream().mapToInt(bus -> bus.delivered.size()).sum(),
+                arrived && buses.stream().allMatch(bus -> bus.delivered.equals(bus.expected)));
+    }
+
+    private static final class Bus {
+        final String id;
+        final List<String> expected = new CopyOnWriteArrayList<>();
+        final List<String> delivered = new CopyOnWriteArrayList<>();
+        final BusLine line;
+        final long reports;
+        private final int start;
+
+        /**
+         * Creates a bus on a line.
+         *
+         * @param start the second of the line's round trip at which the bus begins
+         * @param reports the number of reports after which the bus stops publishing
+         */
+        Bus(int number, BusLine line, int start, long reports) {
+            this.id = "bus/" + number;
+            this.line = line;
+            this.start = start;
+            this.reports = reports;
+        }
+
+        BusLine.Report reportAt(long second) {
+            return line.trip().get(Math.floorMod(start + second, line.trip().size()));
+        }
+    }
+}

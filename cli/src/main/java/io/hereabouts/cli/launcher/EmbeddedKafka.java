@@ -1,0 +1,174 @@
+package io.hereabouts.cli.launcher;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.server.common.MetadataVersion;
+
+/**
+ * A Kafka broker that runs in this process and is its own controller (KRaft). It listens on a loopback port, and keeps
+ * its data in a directory across restarts. It has no replication and no security, so it is meant for trying Hereabouts
+ * out and for tests.
+ */
+public final class EmbeddedKafka implements AutoCloseable {
+
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
+    private final KafkaRaftServer server;
+    private final int port;
+
+    private EmbeddedKafka(KafkaRaftServer server, int port) {
+        this.server = server;
+        this.port = port;
+    }
+
+    /**
+     * Starts the broker, and returns when it responds to clients.
+     *
+     * @param data the log directory, which is formatted if it is new
+     * @param port the port on 127.0.0.1, or 0 for any free port
+     * @throws IOException if the directory cannot be written, the port is in use, or the broker does not respond within
+     *     a minute
+     */
+    public static EmbeddedKafka launch(Path data, int port) throws IOException, InterruptedException {
+        return launch(data, port, settings -> {});
+    }
+
+    /**
+     * Starts the broker with modified settings, for example as a node of a cluster or with a secured listener.
+     *
+     * @param customize modifies the default settings, whose listeners are named BROKER and CONTROLLER. It may also
+     *     set {@code cluster.id} for formatting a new directory, and client settings for the check that the broker
+     *     responds.
+     */
+    public static EmbeddedKafka launch(Path data, int port, Consumer<Properties> customize)
+            throws IOException, InterruptedException {
+        int brokerPort = port == 0 ? freePort() : requireFree(port);
+        int controllerPort = freePort();
+        Files.createDirectories(data);
+        Path log = data.toAbsolutePath();
+        Properties settings = settings(log, brokerPort, controllerPort);
+        customize.accept(settings);
+        format(log, settings);
+        KafkaRaftServer server = new KafkaRaftServer(KafkaConfig.fromProps(settings), Time.SYSTEM);
+        EmbeddedKafka kafka = new EmbeddedKafka(server, brokerPort);
+        try {
+            server.startup();
+            kafka.awaitReady(settings);
+            return kafka;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            kafka.close();
+            throw e;
+        }
+    }
+
+    /** Returns the broker's {@code host:port}, which only clients on this machine can reach. */
+    public String bootstrapServers() {
+        return "127.0.0.1:" + port;
+    }
+
+    /** Returns the broker's port on 127.0.0.1. */
+    public int port() {
+        return port;
+    }
+
+    @Override
+    public void close() {
+        server.shutdown();
+        server.awaitShutdown();
+    }
+
+    private void awaitReady(Properties settings) throws IOException, InterruptedException {
+        Properties client = new Properties();
+        client.putAll(settings);
+        client.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers());
+        try (Admin admin = Admin.create(client)) {
+            admin.describeCluster().nodes().get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("The embedded Kafka does not respond at " + bootstrapServers(), e);
+        }
+    }
+
+    private static void format(Path log, Properties settings) throws IOException {
+        if (Files.exists(log.resolve("meta.properties"))) {
+            return;
+        }
+        try (PrintStream quiet = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8)) {
+            new Formatter()
+                    .setClusterId(
+                            settings.getProperty("cluster.id", Uuid.randomUuid().toString()))
+                    .setNodeId(Integer.parseInt(settings.getProperty("node.id")))
+                    .setControllerListenerName("CONTROLLER")
+                    .setMetadataLogDirectory(log.toString())
+                    .addDirectory(log.toString())
+                    .setReleaseVersion(MetadataVersion.latestProduction())
+                    .setHasDynamicQuorum(false)
+                    .setPrintStream(quiet)
+                    .run();
+        } catch (Exception e) {
+            throw new IOException("cannot format " + log + " for Kafka: " + e.getMessage(), e);
+        }
+    }
+
+    private static Properties settings(Path log, int brokerPort, int controllerPort) {
+        Properties s = new Properties();
+        s.put("process.roles", "broker,controller");
+        s.put("node.id", "1");
+        s.put("controller.quorum.voters", "1@127.0.0.1:" + controllerPort);
+        s.put("listeners", "BROKER://127.0.0.1:" + brokerPort + ",CONTROLLER://127.0.0.1:" + controllerPort);
+        s.put("advertised.listeners", "BROKER://127.0.0.1:" + brokerPort);
+        s.put("listener.security.protocol.map", "BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT");
+        s.put("inter.broker.listener.name", "BROKER");
+        s.put("controller.listener.names", "CONTROLLER");
+        s.put("log.dirs", log.toString());
+        s.put("auto.create.topics.enable", "false");
+        s.put("offsets.topic.num.partitions", "1");
+        s.put("offsets.topic.replication.factor", "1");
+        s.put("transaction.state.log.num.partitions", "1");
+        s.put("transaction.state.log.replication.factor", "1");
+        s.put("transaction.state.log.min.isr", "1");
+        s.put("group.initial.rebalance.delay.ms", "0");
+        s.put("log.cleaner.dedupe.buffer.size", "8388608");
+        // By default, an idle controller writes and syncs an empty record twice a second.
+        s.put("metadata.max.idle.interval.ms", "0");
+        // The value -1 lets the kernel size the socket buffers, as it does for our Kafka clients.
+        s.put("socket.send.buffer.bytes", "-1");
+        s.put("socket.receive.buffer.bytes", "-1");
+        return s;
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private static int requireFree(int port) throws IOException {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        } catch (IOException e) {
+            throw new IOException(
+                    "port " + port + " for Kafka is in use (" + e.getMessage()
+                            + "). Is Hereabouts already running? Stop the other process, or set kafka.port",
+                    e);
+        }
+    }
+}

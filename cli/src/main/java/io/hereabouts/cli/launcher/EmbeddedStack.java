@@ -1,0 +1,296 @@
+package io.hereabouts.cli.launcher;
+
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.console.Console;
+import io.hereabouts.field.FieldConfig;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.resolver.Resolver;
+import io.hereabouts.router.Routers;
+import io.hereabouts.runtime.kafka.KafkaPing;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.ops.Dependency;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.OutageLog;
+import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.registry.SchemaRegistry;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import io.hereabouts.tracker.Tracker;
+import io.hereabouts.world.WorldUnavailableException;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a whole stack in one process: Kafka (unless the settings name an external one), the world model, a resolver, a
+ * router and an edge. They are started in this order and closed in reverse. If a step fails, everything that was
+ * started is closed again. The stack stores its data in the directory of the setting {@code data}, and never deletes
+ * it.
+ */
+public final class EmbeddedStack implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedStack.class);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+
+    /**
+     * The time within which a tracker usually starts. Only after this time is the user told what the tracker is waiting
+     * for.
+     */
+    private static final Duration SILENT_WAIT = Duration.ofSeconds(20);
+
+    private final Started started = new Started();
+    private final Wiring wiring;
+    private final WorldSource world;
+    private final Edge edge;
+    private final KafkaPing ping;
+    private final ProcessHealth health;
+    private final Consumer<String> progress;
+
+    private EmbeddedStack(
+            StackSettings settings,
+            MeterRegistry metrics,
+            List<PhysicalEntity> entities,
+            ProcessHealth health,
+            Consumer<String> progress)
+            throws StartException {
+        this.health = health;
+        this.progress = progress;
+        try {
+            step("settings", () -> requireOrdinary(settings));
+            started.add(step("stack", () -> DataDirectoryLock.acquire(settings.data())));
+            step("edge", () -> {
+                Edge.checkPortsAndFiles(settings);
+                return settings;
+            });
+            progress.accept(settings.kafka()
+                    .bootstrapServers()
+                    .map(at -> "connecting to Kafka at " + at)
+                    .orElse("starting Kafka"));
+            String servers = step("Kafka", () -> kafka(settings));
+            this.wiring = step("settings", () -> Wiring.of(settings, servers));
+            step("Kafka topics", this::topics);
+            if (!entities.isEmpty()) {
+                step("import", () -> write(entities, settings));
+            }
+            progress.accept("loading the world model");
+            this.world =
+                    started.add(step("world model", () -> WorldSource.open(settings, wiring, metrics, START_TIMEOUT)));
+            health.watch(WorldSource.NAME, world);
+            progress.accept("starting the resolver and the router");
+            Resolver resolver = started.add(step("resolver", () -> world.launchResolver(wiring.resolver(), metrics)));
+            health.watch("resolver", resolver);
+            Routers router = started.add(step("router", () -> Routers.launch(wiring.router(), metrics)));
+            health.watch("router", router);
+            step("resolver", () -> requireReady(resolver));
+            step("router", () -> {
+                router.awaitRunning(START_TIMEOUT);
+                return router;
+            });
+            progress.accept("starting the edge");
+            this.edge = started.add(
+                    step("edge", () -> Edge.launch(wiring.edge(EdgeConfig.id(settings, settings.data())), metrics)));
+            health.watch("edge", edge);
+            List<Dependency> dependencies = new ArrayList<>(world.dependencies());
+            this.ping = started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"));
+            dependencies.add(ping.dependency());
+            started.add(new OutageLog(dependencies, health));
+        } catch (StartException e) {
+            started.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Starts the stack, and returns when MQTT clients can connect.
+     *
+     * @throws StartException with the name of the step that failed
+     */
+    public static EmbeddedStack launch(StackSettings settings, MeterRegistry metrics) throws StartException {
+        return launch(settings, metrics, List.of());
+    }
+
+    /**
+     * Starts the stack, and adds these entities to the world model before any client can subscribe.
+     *
+     * @throws StartException with the name of the step that failed
+     */
+    public static EmbeddedStack launch(StackSettings settings, MeterRegistry metrics, List<PhysicalEntity> entities)
+            throws StartException {
+        return launch(settings, metrics, entities, health(), line -> {});
+    }
+
+    /**
+     * Starts the stack with these entities added to the world model, and reports on the start while it runs.
+     *
+     * @param health a result of {@link #health} or {@link #healthWithTrackerAndConsole}; each component is registered
+     *     with it when it starts
+     * @param progress receives a line for each major step, such as "starting Kafka"
+     */
+    public static EmbeddedStack launch(
+            StackSettings settings,
+            MeterRegistry metrics,
+            List<PhysicalEntity> entities,
+            ProcessHealth health,
+            Consumer<String> progress)
+            throws StartException {
+        return new EmbeddedStack(settings, metrics, entities, health, progress);
+    }
+
+    /**
+     * Creates the health checks for a stack that has yet to start. They report "not ready" until all its components
+     * run.
+     */
+    public static ProcessHealth health() {
+        return new ProcessHealth(List.of(WorldSource.NAME, "resolver", "router", "edge"));
+    }
+
+    /**
+     * Creates health checks like {@link #health}, which also wait for {@link #startTracker} and {@link #startConsole}.
+     */
+    public static ProcessHealth healthWithTrackerAndConsole() {
+        ProcessHealth health = health();
+        health.starting("tracker", "has not started");
+        health.starting("console", "has not started");
+        return health;
+    }
+
+    /**
+     * Starts a tracker on this stack's world model, and returns when it runs. There is no timeout, because restoring a
+     * large state can take very long. The tracker is closed with the stack. Its timers run only after {@link #serve}
+     * has been called.
+     */
+    public Tracker startTracker(MeterRegistry metrics) throws StartException {
+        health.starting("tracker", "is starting");
+        progress.accept("starting the tracker");
+        return step("tracker", () -> {
+            started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
+            Tracker tracker = started.add(Tracker.launch(wiring.tracker(), world.world(), metrics));
+            health.watch("tracker", tracker);
+            if (!Readiness.await(tracker, SILENT_WAIT, reason -> {}).isEmpty()) {
+                var unused = Readiness.await(
+                        tracker, ChronoUnit.FOREVER.getDuration(), reason -> progress.accept("tracker: " + reason));
+            }
+            return tracker;
+        });
+    }
+
+    /**
+     * Starts a console for this stack's world model and edge, and returns when it listens. It is closed with the stack.
+     */
+    public Console startConsole(MeterRegistry metrics) throws StartException {
+        Console console = started.add(step("console", () -> world.launchConsole(wiring, edge.ports(), metrics)));
+        health.watch("console", console);
+        return console;
+    }
+
+    /** Returns the port of each MQTT listener. */
+    public Map<MqttListener, Integer> mqttPorts() {
+        return edge.ports();
+    }
+
+    /** Returns the port of the first MQTT listener. */
+    public int mqttPort() {
+        return edge.port();
+    }
+
+    /** Returns the bootstrap servers of the Kafka in use, as {@code host:port}. */
+    public String kafkaServers() {
+        return wiring.kafka().bootstrapServers();
+    }
+
+    /** Returns a stage that completes with the reason if the edge stops by itself; see {@link Edge#end}. */
+    public CompletionStage<String> end() {
+        return edge.end();
+    }
+
+    /** Adds the HTTP routes of the edge ({@link Edge#serve}) and of the {@link SchemaRegistry} to the endpoint. */
+    public void serve(OpsEndpoint endpoint) {
+        edge.serve(endpoint);
+        SchemaRegistry.serve(endpoint, wiring.topics(), ping);
+    }
+
+    /** Returns the configurations with which the components were started. */
+    public Wiring wiring() {
+        return wiring;
+    }
+
+    @Override
+    public void close() {
+        started.close();
+    }
+
+    private static StackSettings requireOrdinary(StackSettings settings) throws InvalidSettingsException {
+        if (settings.edge().mode() == StackSettings.Mode.FIELD) {
+            throw new IllegalArgumentException("edge.mode is 'field'; run a field edge with 'hereabouts edge'");
+        }
+        FieldConfig.requireUnused(settings);
+        return settings;
+    }
+
+    private String kafka(StackSettings settings) throws Exception {
+        if (settings.kafka().bootstrapServers().isPresent()) {
+            return settings.kafka().bootstrapServers().get();
+        }
+        EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(
+                settings.data().resolve("kafka"), settings.kafka().port()));
+        return kafka.bootstrapServers();
+    }
+
+    private List<String> topics() throws Exception {
+        try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
+            List<TopicSpec> fixed = admin.currentCatalogue().fixed();
+            List<String> created = admin.create(fixed);
+            List<String> problems = admin.check(fixed.stream()
+                    .filter(topic -> !created.contains(topic.name()))
+                    .toList());
+            if (!problems.isEmpty()) {
+                throw new IllegalStateException(String.join("; ", problems));
+            }
+            return created;
+        }
+    }
+
+    private int write(List<PhysicalEntity> entities, StackSettings settings) throws WorldUnavailableException {
+        try (WorldTarget target = WorldTarget.open(settings, wiring)) {
+            for (PhysicalEntity entity : entities) {
+                target.upsert(entity);
+            }
+            target.finish();
+        }
+        return entities.size();
+    }
+
+    private static Resolver requireReady(Resolver resolver) throws InterruptedException {
+        if (!resolver.awaitReady(START_TIMEOUT)) {
+            throw new IllegalStateException(
+                    resolver.dead().orElse("did not take over its partitions within " + START_TIMEOUT));
+        }
+        return resolver;
+    }
+
+    private static <T> T step(String name, Callable<T> start) throws StartException {
+        long begin = System.nanoTime();
+        try {
+            T result = start.call();
+            LOG.info("{} after {} ms", name, (System.nanoTime() - begin) / 1_000_000);
+            return result;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartException(name, e);
+        } catch (Exception e) {
+            throw new StartException(name, e);
+        }
+    }
+}

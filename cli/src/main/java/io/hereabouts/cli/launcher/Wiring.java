@@ -1,0 +1,96 @@
+package io.hereabouts.cli.launcher;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.resolver.ResolverConfig;
+import io.hereabouts.router.RouterConfig;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Problems;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.tracker.TrackerConfig;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.postgis.PostgisConnection;
+
+/**
+ * The configurations of all components, derived from the user's settings. All invalid settings are reported together.
+ *
+ * @param kafka the address of Kafka and the settings for its clients
+ */
+public record Wiring(
+        KafkaConnection kafka,
+        TopicCatalogue topics,
+        ResolverConfig resolver,
+        ResolutionLimits resolution,
+        PostgisConnection postgis,
+        RouterConfig router,
+        TrackerConfig tracker,
+        StackSettings settings) {
+
+    /** A placeholder id, with which the edge's settings are validated before the real id has been read or generated. */
+    private static final EdgeId UNNAMED = EdgeId.of("unnamed");
+
+    /**
+     * Builds the configurations for the Kafka that the settings name, or else for the embedded Kafka on this machine.
+     */
+    public static Wiring of(StackSettings settings) throws InvalidSettingsException {
+        return of(settings, Settings.kafka(settings).bootstrapServers());
+    }
+
+    /**
+     * Builds the configurations for a given Kafka.
+     *
+     * @param bootstrapServers the address of Kafka, which overrides the address in the settings
+     * @throws InvalidSettingsException with one line for each invalid setting
+     */
+    public static Wiring of(StackSettings settings, String bootstrapServers) throws InvalidSettingsException {
+        KafkaConnection kafka = Settings.kafka(settings, bootstrapServers);
+        TopicCatalogue topics = Settings.topics(settings);
+        Problems problems = new Problems();
+        ResolverConfig resolver = problems.collect(() -> ResolverConfig.withDefaults(kafka, topics)
+                .withThreads(settings.resolver().threads())
+                .withLinger(settings.neighborhood().linger())
+                .withStuckAfter(settings.neighborhood().maxTime().plusSeconds(30))
+                .withEdgeExpiry(settings.edge().expiry()));
+        ResolutionLimits resolution = problems.collect(() -> new ResolutionLimits(
+                settings.neighborhood().maxEntities(), settings.neighborhood().maxTime()));
+        PostgisConnection postgis =
+                problems.collect(() -> postgis(settings.world().postgis()));
+        RouterConfig router = problems.collect(() -> router(settings.router(), kafka, topics));
+        TrackerConfig tracker = problems.collect(() -> TrackerConfig.of(settings, kafka));
+        problems.collect(
+                () -> EdgeConfig.of(settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka));
+        problems.collect(() -> Settings.opsAddress(settings));
+        problems.throwIfAny();
+        return new Wiring(kafka, topics, resolver, resolution, postgis, router, tracker, settings);
+    }
+
+    /** Builds the configuration of the edge with this id. */
+    public EdgeConfig edge(EdgeId id) throws InvalidSettingsException {
+        return EdgeConfig.of(id, settings, kafka);
+    }
+
+    private static PostgisConnection postgis(StackSettings.Postgis settings) throws InvalidSettingsException {
+        return PostgisConnection.of(settings.url(), settings.user(), Settings.password(settings))
+                .withConnections(settings.connections());
+    }
+
+    private static RouterConfig router(StackSettings.Router settings, KafkaConnection kafka, TopicCatalogue topics) {
+        return RouterConfig.builder(kafka, topics)
+                .threads(settings.threads())
+                .guarantee(guarantee(settings.guarantee()))
+                .commitInterval(settings.commitInterval())
+                .sessionTimeout(settings.sessionTimeout())
+                .transactionTimeout(settings.transactionTimeout())
+                .edgeTimeout(settings.edgeTimeout())
+                .build();
+    }
+
+    private static RouterConfig.Guarantee guarantee(StackSettings.Guarantee guarantee) {
+        return guarantee == StackSettings.Guarantee.EXACTLY_ONCE_V2
+                ? RouterConfig.Guarantee.EXACTLY_ONCE
+                : RouterConfig.Guarantee.AT_LEAST_ONCE;
+    }
+}

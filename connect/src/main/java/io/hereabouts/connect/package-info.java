@@ -1,9 +1,0 @@
-/**
- * Connects Hereabouts to Kafka topics that belong to the user. A <i>sink</i> writes the messages of a subscription to
- * such a Kafka topic, and a <i>source</i> turns the records of such a Kafka topic into publications. Start reading at
- * {@link io.hereabouts.connect.ConnectorConfig}, then {@code Sink} and {@code Source}.
- */
-@NullMarked
-package io.hereabouts.connect;
-
-import org.jspecify.annotations.NullMarked;

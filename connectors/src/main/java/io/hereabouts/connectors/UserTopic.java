@@ -1,0 +1,92 @@
+package io.hereabouts.connectors;
+
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.ops.Causes;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A Kafka topic that belongs to the user and not to Hereabouts. A sink writes to it, or a source reads from it.
+ *
+ * @param create whether to create the Kafka topic if it is missing. It then gets the same number of partitions and the
+ *     same replication factor as the Kafka topics of Hereabouts.
+ */
+public record UserTopic(String name, boolean create) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UserTopic.class);
+
+    /**
+     * The configuration of a newly created Kafka topic: it keeps 1 GiB per partition, regardless of age. Kafka measures
+     * age from the record timestamp, so retention by time would delete replayed history at once.
+     */
+    private static final Map<String, String> RETENTION_BY_SIZE =
+            Map.of(TopicConfig.RETENTION_MS_CONFIG, "-1", TopicConfig.RETENTION_BYTES_CONFIG, String.valueOf(1L << 30));
+
+    /**
+     * Makes sure that the Kafka topic exists, and returns whether it had to be created. Unlike for the Kafka topics of
+     * Hereabouts, no probe records are written to test a new topic, because the user's consumers would read them.
+     *
+     * @throws ConnectorException if the Kafka topic is missing and {@code create} is false
+     */
+    boolean require(KafkaConnection kafka, TopicCatalogue topics) throws ConnectorException, InterruptedException {
+        try (TopicAdmin existing = new TopicAdmin(kafka, topics);
+                Admin admin = Admin.create(kafka.base("hereabouts-connect"))) {
+            if (existing.partitionsOf(name).isPresent()) {
+                return false;
+            }
+            if (!create) {
+                throw new ConnectorException("Kafka topic " + name + " does not exist; create it, or add --create");
+            }
+            create(admin, new NewTopic(name, topics.partitions(), topics.replicationFactor()));
+            LOG.warn(
+                    "Kafka topic {} did not exist; created it with {} {}",
+                    name,
+                    topics.partitions(),
+                    topics.partitions() == 1 ? "partition" : "partitions");
+            return true;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TopicExistsException) {
+                return true;
+            }
+            throw unusable(e);
+        }
+    }
+
+    private void create(Admin admin, NewTopic topic)
+            throws ConnectorException, InterruptedException, ExecutionException {
+        try {
+            admin.createTopics(List.of(topic.configs(RETENTION_BY_SIZE))).all().get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthorizationException) {
+                throw new ConnectorException("Kafka topic " + name
+                        + " does not exist, and this Kafka user is not authorized to create it; have it created");
+            }
+            if (!(e.getCause() instanceof PolicyViolationException
+                    || e.getCause() instanceof InvalidConfigurationException)) {
+                throw e;
+            }
+            admin.createTopics(List.of(topic.configs(Map.of()))).all().get();
+            LOG.warn(
+                    "Kafka topic {} has the broker's retention, which may delete records with old event times at"
+                            + " once, because Kafka refuses a retention by size: {}",
+                    name,
+                    Causes.rootOf(e).getMessage());
+        }
+    }
+
+    ConnectorException unusable(ExecutionException e) {
+        return new ConnectorException("Kafka topic " + name + " cannot be used: " + e.getMessage());
+    }
+}

@@ -1,0 +1,108 @@
+package io.hereabouts.connectors.replay;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.util.Arrays;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the lines of a file as bytes, without their line ends ({@code \n} or {@code \r\n}). A gzip file is recognized
+ * by its first two bytes and decompressed. Only one line, of at most {@link #MAX_BYTES}, is held in memory. Not
+ * thread-safe.
+ */
+final class ByteLines implements Lines {
+
+    /** The maximum length of a line. A longer line is truncated, and {@link #tooLong()} then returns true. */
+    static final int MAX_BYTES = 1 << 20;
+
+    /** The size of each of a file's three buffers. It is small, because hundreds of files may be open at once. */
+    private static final int BUFFER_BYTES = 16_384;
+
+    private final InputStream in;
+    private final byte[] chunk = new byte[BUFFER_BYTES];
+    private int at;
+    private int end;
+    private byte[] line = new byte[1_024];
+    private int length;
+    private long number;
+    private boolean tooLong;
+
+    private ByteLines(InputStream in) {
+        this.in = in;
+    }
+
+    static ByteLines of(InputStream raw) throws IOException {
+        return new ByteLines(unpacked(raw));
+    }
+
+    /** Wraps a stream in a buffer, and decompresses it if it begins with the magic number of gzip. */
+    static InputStream unpacked(InputStream raw) throws IOException {
+        PushbackInputStream in = new PushbackInputStream(new BufferedInputStream(raw, BUFFER_BYTES), 2);
+        byte[] magic = in.readNBytes(2);
+        in.unread(magic);
+        boolean gzip = magic.length == 2 && (magic[0] & 0xff) == 0x1f && (magic[1] & 0xff) == 0x8b;
+        return gzip ? new GZIPInputStream(in, BUFFER_BYTES) : in;
+    }
+
+    @Override
+    public byte @Nullable [] next() throws IOException {
+        length = 0;
+        tooLong = false;
+        boolean any = false;
+        while (true) {
+            if (at == end) {
+                at = 0;
+                end = Math.max(0, in.read(chunk, 0, chunk.length));
+                if (end == 0) {
+                    return any ? finished() : null;
+                }
+            }
+            any = true;
+            int from = at;
+            while (at < end && chunk[at] != '\n') {
+                at++;
+            }
+            append(from, at);
+            if (at < end) {
+                at++;
+                return finished();
+            }
+        }
+    }
+
+    private byte[] finished() {
+        number++;
+        if (length > 0 && line[length - 1] == '\r') {
+            length--;
+        }
+        return Arrays.copyOf(line, length);
+    }
+
+    private void append(int from, int to) {
+        int count = Math.min(to - from, MAX_BYTES - length);
+        tooLong |= count < to - from;
+        if (length + count > line.length) {
+            line = Arrays.copyOf(line, Math.max(length + count, Math.min(2 * line.length, MAX_BYTES)));
+        }
+        System.arraycopy(chunk, from, line, length, count);
+        length += count;
+    }
+
+    @Override
+    public long number() {
+        return number;
+    }
+
+    @Override
+    public boolean tooLong() {
+        return tooLong;
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

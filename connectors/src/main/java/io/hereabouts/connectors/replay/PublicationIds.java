@@ -1,0 +1,49 @@
+package io.hereabouts.connectors.replay;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Sha256;
+import io.hereabouts.model.topic.TopicName;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+
+/**
+ * Computes the {@code publication-id} of replayed rows. An id is the first 16 bytes of the SHA-256 of the file name,
+ * the line number, the entity, the topic name and the line's bytes.
+ *
+ * <p>Replaying the same row again therefore gives the same id, so that subscribers can deduplicate. An edited row gets
+ * a new id. Moving or gzipping the file does not change the ids. Not thread-safe.
+ */
+final class PublicationIds {
+
+    private static final int BYTES = 16;
+
+    private final MessageDigest sha256 = Sha256.newDigest();
+    private final byte[] origin;
+
+    /**
+     * Creates the generator for one file or one Kafka partition.
+     *
+     * @param origin the file's name without directory and {@code .gz}; or the name of a Kafka partition, whose offsets
+     *     are then used as line numbers
+     */
+    PublicationIds(String origin) {
+        this.origin = origin.getBytes(StandardCharsets.UTF_8);
+    }
+
+    String of(long lineNumber, EntityId entity, TopicName topic, byte[] line) {
+        part(origin);
+        sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(0, lineNumber));
+        part(entity.bytes());
+        part(topic.value().getBytes(StandardCharsets.UTF_8));
+        part(line);
+        return HexFormat.of().formatHex(sha256.digest(), 0, BYTES);
+    }
+
+    /** Hashes one part, preceded by its length, so that the parts "ab", "c" and "a", "bc" give different ids. */
+    private void part(byte[] bytes) {
+        sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes.length));
+        sha256.update(bytes);
+    }
+}

@@ -1,0 +1,26 @@
+package io.hereabouts.connectors.replay;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** A stream of readings. Not thread-safe. */
+interface Readings extends AutoCloseable {
+
+    /** The stream without any reading. */
+    Readings NONE = new Readings() {
+        @Override
+        public @Nullable Reading next() {
+            return null;
+        }
+
+        @Override
+        public void close() {}
+    };
+
+    /** Returns the next reading, or null at the end of the stream. */
+    @Nullable
+    Reading next() throws IOException;
+
+    @Override
+    void close() throws IOException;
+}

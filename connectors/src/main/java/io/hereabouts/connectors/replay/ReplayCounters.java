@@ -1,0 +1,116 @@
+package io.hereabouts.connectors.replay;
+
+import io.hereabouts.runtime.publish.PublicationSink;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the lines of a replay by outcome, and passes problems on to the progress listener and the reject file. Not
+ * thread-safe.
+ *
+ * <p>Its metrics are {@code hereabouts.replay.sent}, {@code hereabouts.replay.bad.lines} with the tag {@code reason},
+ * and {@code hereabouts.replay.warnings} with the tag {@code kind}.
+ */
+final class ReplayCounters implements RowReader.Listener {
+
+    private final ReplayProgress progress;
+    private final @Nullable RejectFile rejects;
+    private final MeterRegistry metrics;
+    private final Counter sentCounter;
+    private final Map<String, Long> badLines = new TreeMap<>();
+    private final Map<String, Long> warnings = new TreeMap<>();
+    private long lines;
+    private long outside;
+    private long firstOutside = Long.MAX_VALUE;
+    private long lastOutside = Long.MIN_VALUE;
+    private long sent;
+    private long firstEvent = Long.MAX_VALUE;
+    private long lastEvent = Long.MIN_VALUE;
+
+    ReplayCounters(ReplayProgress progress, @Nullable RejectFile rejects, MeterRegistry metrics) {
+        this.progress = progress;
+        this.rejects = rejects;
+        this.metrics = metrics;
+        this.sentCounter = metrics.counter("hereabouts.replay.sent");
+    }
+
+    @Override
+    public void line() {
+        lines++;
+    }
+
+    @Override
+    public void outside(long eventTime) {
+        firstOutside = Math.min(firstOutside, eventTime);
+        lastOutside = Math.max(lastOutside, eventTime);
+        outside++;
+    }
+
+    @Override
+    public void badLine(Path file, Charset encoding, long line, BadLineException why, byte[] text) throws IOException {
+        String detail = String.valueOf(why.getMessage());
+        reject(file, encoding, line, why.kind().tag(), detail, text);
+        progress.badLine(file, line, detail);
+    }
+
+    @Override
+    public void damaged(Path file, long line, String problem) throws IOException {
+        reject(file, StandardCharsets.UTF_8, line, ReplayReport.DAMAGED_FILE, problem, new byte[0]);
+        progress.damagedFile(file, problem);
+    }
+
+    private void reject(Path file, Charset encoding, long line, String reason, String detail, byte[] text)
+            throws IOException {
+        badLines.merge(reason, 1L, Long::sum);
+        metrics.counter("hereabouts.replay.bad.lines", "reason", reason).increment();
+        if (rejects != null) {
+            rejects.add(file, encoding, line, reason, detail, text);
+        }
+    }
+
+    @Override
+    public void warning(Path file, long line, RowWarning warning) {
+        warnings.merge(warning.tag(), 1L, Long::sum);
+        metrics.counter("hereabouts.replay.warnings", "kind", warning.tag()).increment();
+        progress.warning(file, line, warning);
+    }
+
+    /** Returns whether a publication with a later event time has already been sent. */
+    boolean isOutOfOrder(long eventTime) {
+        return eventTime < lastEvent;
+    }
+
+    void sent(long eventTime) {
+        firstEvent = Math.min(firstEvent, eventTime);
+        lastEvent = Math.max(lastEvent, eventTime);
+        sent++;
+        sentCounter.increment();
+        progress.sent(sent, eventTime);
+    }
+
+    ReplayReport report(PublicationSink sink, long pausesCut, Duration took) {
+        return new ReplayReport(
+                lines,
+                badLines,
+                outside,
+                sent,
+                sink.acknowledged(),
+                sink.refused(),
+                warnings,
+                pausesCut,
+                sent == 0 ? null : Instant.ofEpochMilli(firstEvent),
+                sent == 0 ? null : Instant.ofEpochMilli(lastEvent),
+                outside == 0 ? null : Instant.ofEpochMilli(firstOutside),
+                outside == 0 ? null : Instant.ofEpochMilli(lastOutside),
+                took);
+    }
+}

@@ -1,0 +1,224 @@
+package io.hereabouts.connectors.replay;
+
+import io.hereabouts.connectors.replay.BadLineException.Kind;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.topic.TopicName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one file, and converts each row within a window of event times into a {@link Reading}. Invalid lines are passed
+ * to a listener and skipped. Not thread-safe.
+ */
+final class RowReader implements Readings {
+
+    private final Path file;
+    private final int index;
+    private final Lines lines;
+    private final Mapping mapping;
+    private final EventWindow window;
+    private final Listener listener;
+    private final Charset encoding;
+    private final CharsetDecoder decoder;
+    private final Map<String, String> ofName;
+    private final PublicationIds ids;
+    private final LineParser parser;
+    private final OverlapOrder overlaps = new OverlapOrder();
+
+    private RowReader(Path file, int index, Lines lines, Mapping mapping, EventWindow window, Listener listener)
+            throws IOException {
+        this.file = file;
+        this.index = index;
+        this.lines = lines;
+        this.mapping = mapping;
+        this.window = window;
+        this.listener = listener;
+        this.encoding = mapping.encodingOf(file);
+        this.decoder = encoding.newDecoder()
+                .onMalformedInput(CodingErrorAction.REPORT)
+                .onUnmappableCharacter(CodingErrorAction.REPORT);
+        this.ofName = mapping.fileColumns().of(file);
+        this.ids = new PublicationIds(FileColumns.bareName(file));
+        this.parser = parser();
+    }
+
+    /**
+     * Opens a file, and reads its header if it has one.
+     *
+     * @param index the position of the file among the replayed files
+     * @throws DamagedFileException if not even the first line or track point can be read
+     * @throws InvalidFileException if a CSV file lacks a column that the mapping needs
+     */
+    static RowReader open(Path file, int index, Mapping mapping, EventWindow window, Listener listener)
+            throws IOException {
+        InputStream in = PackedFile.open(file);
+        try {
+            Lines lines = mapping.formatOf(file) == LineFormat.GPX ? GpxPoints.of(file, in) : ByteLines.of(in);
+            return new RowReader(file, index, lines, mapping, window, listener);
+        } catch (IOException | RuntimeException e) {
+            in.close();
+            throw e;
+        }
+    }
+
+    private LineParser parser() throws IOException {
+        if (mapping.formatOf(file) != LineFormat.CSV) {
+            return new JsonParser();
+        }
+        List<String> header = mapping.csv().header();
+        try {
+            return CsvParser.of(mapping.csv(), header.isEmpty() ? firstLine() : header, mapping.columns());
+        } catch (IllegalArgumentException e) {
+            throw new InvalidFileException(file, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private List<String> firstLine() throws IOException {
+        byte[] first = read();
+        if (first == null) {
+            throw new DamagedFileException(file, "is empty, expected a line with the names of the columns");
+        }
+        try {
+            return mapping.csv().splitter().split(text(first));
+        } catch (BadLineException e) {
+            throw new InvalidFileException(file, "line 1: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Returns the next valid row within the window, or null at the end of the file. If the rest of the file cannot be
+     * read, reports that to the listener and returns null.
+     *
+     * @throws InterruptedIOException if the thread is interrupted
+     */
+    @Override
+    public @Nullable Reading next() throws IOException {
+        try {
+            return nextReading();
+        } catch (DamagedFileException e) {
+            listener.damaged(file, lines.number() + 1, e.problem());
+            return null;
+        }
+    }
+
+    private @Nullable Reading nextReading() throws IOException {
+        for (byte[] line = read(); line != null; line = read()) {
+            // The interrupt flag is checked here, because skipping the rows outside the time window can take very long.
+            if (Thread.interrupted()) {
+                throw new InterruptedIOException("interrupted");
+            }
+            if (line.length == 0) {
+                continue;
+            }
+            try {
+                Reading reading = reading(line);
+                if (reading != null) {
+                    return reading;
+                }
+            } catch (BadLineException e) {
+                listener.badLine(file, encoding, lines.number(), e, line);
+            }
+        }
+        return null;
+    }
+
+    private byte @Nullable [] read() throws IOException {
+        try {
+            byte[] line = lines.next();
+            if (line != null) {
+                listener.line();
+            }
+            return line;
+        } catch (IOException e) {
+            // An interrupt closes the file, which must not be mistaken for damage.
+            if (Thread.interrupted()) {
+                throw new InterruptedIOException("interrupted");
+            }
+            throw new DamagedFileException(file, "cannot be read after line " + lines.number() + ": " + e.getMessage());
+        }
+    }
+
+    /** Converts a line into a reading. Returns null if its event time is outside the window. */
+    private @Nullable Reading reading(byte[] line) throws BadLineException {
+        if (lines.tooLong()) {
+            throw new BadLineException(
+                    Kind.TOO_LONG, "line is longer than " + ByteLines.MAX_BYTES + " bytes, the rest is cut off");
+        }
+        Row row = parser.parse(text(line));
+        if (!ofName.isEmpty()) {
+            row = new RowOfFile(ofName, row);
+        }
+        EntityId entity = mapping.entityOf(row);
+        EventTimes.EventTime time = mapping.time().of(row, entity, overlaps, window);
+        if (!window.contains(time.millis())) {
+            listener.outside(time.millis());
+            return null;
+        }
+        TopicName topic = mapping.topicOf(row);
+        Location location = mapping.locationOf(row);
+        String payload = mapping.payload().of(row, time.millis());
+        if (time.warning() != null) {
+            listener.warning(file, lines.number(), time.warning());
+        }
+        if (location != null && location.isNoFix()) {
+            listener.warning(file, lines.number(), RowWarning.NO_FIX);
+        }
+        String id = ids.of(lines.number(), entity, topic, line);
+        return new Reading(time.millis(), index, lines.number(), entity, topic, id, payload, location);
+    }
+
+    private String text(byte[] line) throws BadLineException {
+        boolean mark = lines.number() == 1
+                && encoding.equals(StandardCharsets.UTF_8)
+                && line.length >= 3
+                && line[0] == (byte) 0xef
+                && line[1] == (byte) 0xbb
+                && line[2] == (byte) 0xbf;
+        try {
+            return decoder.decode(ByteBuffer.wrap(line, mark ? 3 : 0, line.length - (mark ? 3 : 0)))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new BadLineException(Kind.ENCODING, "is not " + encoding);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lines.close();
+    }
+
+    /** Receives the outcome of each line that a reader reads. */
+    interface Listener {
+
+        /** A listener that ignores all calls. */
+        Listener NONE = new Listener() {};
+
+        /** Called for every line, including headers and empty lines. */
+        default void line() {}
+
+        /** Called for each row that is skipped because its event time is outside the window. */
+        default void outside(long eventTime) {}
+
+        /** Called for each line that cannot be converted into a publication. */
+        default void badLine(Path file, Charset encoding, long line, BadLineException why, byte[] text)
+                throws IOException {}
+
+        /** Called once for a file that cannot be read from this line on. */
+        default void damaged(Path file, long line, String problem) throws IOException {}
+
+        /** Called for each warning about a row. The row is still published. */
+        default void warning(Path file, long line, RowWarning warning) {}
+    }
+}

@@ -1,0 +1,28 @@
+package io.hereabouts.connectors.replay;
+
+import java.util.Locale;
+
+/** A problem with a row that does not prevent its publication. */
+public enum RowWarning {
+    OVERLAP_EARLIER("its local time occurs twice (daylight saving time); using the earlier instant"),
+    OVERLAP_LATER("its local time occurs twice (daylight saving time); using the later instant"),
+    GAP_SHIFTED("its local time does not exist (daylight saving time); shifting it forward by the gap"),
+    NO_FIX("its location is 0,0, which means no fix; it is sent without a location"),
+    OUT_OF_ORDER("its time is earlier than that of a previous row; sending it at once");
+
+    private final String text;
+
+    RowWarning(String text) {
+        this.text = text;
+    }
+
+    /** Returns the name of this warning in metrics and reports, such as {@code no_fix}. */
+    public String tag() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the message for the user, which is printed after the file name and the line number. */
+    public String text() {
+        return text;
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Writes replayed publications directly to Kafka. Start with
+ * {@link io.hereabouts.runtime.publish.KafkaPublicationSink}.
+ */
+@NullMarked
+package io.hereabouts.connectors.replay.kafka;
+
+import org.jspecify.annotations.NullMarked;

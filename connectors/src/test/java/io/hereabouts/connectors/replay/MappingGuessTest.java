@@ -1,0 +1,176 @@
+package io.hereabouts.connectors.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@SuppressWarnings("NullAway.Init")
+class MappingGuessTest {
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldTakeTheVehicleAndNotItsRouteAsTheEntity() throws IOException {
+        MappingGuess guess = guess(
+                "buses.csv",
+                """
+                route_id,vehicle_id,timestamp,speed,latitude,longitude
+                1,2619,2017-03-21T00:00:31-05:00,17.4,30.19,-97.77
+                """);
+
+        assertThat(guess.json())
+                .isEqualTo(
+                        """
+                        {
+                          "entity": "vehicle/{vehicle_id}",
+                          "topic": "vehicle/{vehicle_id}",
+                          "time": {"columns": ["timestamp"], "format": "iso", "zone": "UTC"},
+                          "location": {"lon": "longitude", "lat": "latitude"},
+                          "payload": {"columns": ["route_id", "speed"], "time": "time"}
+                        }""");
+        assertThat(guess.doubts()).isEmpty();
+    }
+
+    @Test
+    void shouldJoinDateAndHourAndDoubtTheZone() throws IOException {
+        MappingGuess guess = guess("counts.csv", "mq_name;tag;stunde;qualitaet\nTE001;01.03.2024;0;0,5\n");
+
+        assertThat(guess.json())
+                .contains(
+                        "\"entity\": \"{mq_name}\"",
+                        "[\"tag\", \"stunde\"], \"format\": \"d.M.yyyy H\", \"zone\": \"Europe/Berlin\"",
+                        "\"separator\": \";\"",
+                        "\"decimal\": \",\"");
+        assertThat(guess.doubts())
+                .satisfiesExactly(
+                        doubt -> assertThat(doubt).contains("same name"),
+                        doubt -> assertThat(doubt).contains("zone"),
+                        doubt -> assertThat(doubt).contains("\"entity\"", "including any prefix"));
+    }
+
+    @Test
+    void shouldNameNestedFieldsByJsonPointers() throws IOException {
+        String line = "{'VP':{'veh':640,'ts':1539059572000,'lat':60.2,'long':25.1,'spd':8},'gps':{'hdop':7}}\n";
+
+        assertThat(guess("hfp.json", line.replace('\'', '"') + "broken\n").json())
+                .contains(
+                        "\"entity\": \"veh/{/VP/veh}\"",
+                        "[\"/VP/ts\"], \"format\": \"epoch-millis\"}",
+                        "{\"lon\": \"/VP/long\", \"lat\": \"/VP/lat\"}",
+                        "\"columns\": [\"/VP/spd\", \"/gps/hdop\"]",
+                        "\"format\": \"ndjson\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiterString = " => ",
+            quoteCharacter = '`',
+            value = {
+                "'free':{'value':1},'total':{'value':39} => ['free', 'total']",
+                "'free':{'type':'Property','value':1} => ['free']",
+                "'data':{'in':{'n':1},'out':{'n':2,'max':3},'ok':true} => ['/data/in', '/data/out', '/data/ok']",
+                "'a':{'b':{'n':1}},'c':{'b':{'n':2}},'n':3 => ['a', 'c', 'n']"
+            })
+    void shouldLeaveOutNoNestedField(String fields, String columns) throws IOException {
+        String line = "{'id':'P0','time':'2024-03-01T08:00:00Z'," + fields + "}";
+
+        assertThat(guess("a.ndjson", line.replace('\'', '"')).json())
+                .contains("\"payload\": {\"columns\": " + columns.replace('\'', '"'));
+    }
+
+    @Test
+    void shouldFindTheLocationInAGeoJsonPoint() throws IOException {
+        String line = "{'id':'a','time':'2024-03-01T08:00:00Z','at':{'type':'Point','coordinates':[13.4,52.5]}}";
+
+        assertThat(guess("a.ndjson", line.replace('\'', '"')).json())
+                .contains("{\"lon\": \"/at/coordinates/0\", \"lat\": \"/at/coordinates/1\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiterString = " => ",
+            value = {
+                "VesselName,MMSI~ANNA,367000001~ANNA,367000002 => mmsi/{MMSI}",
+                "station,SourceMMSI~north,219000001 => mmsi/{SourceMMSI}",
+                "icao24,origin_name~4b1816,Zurich => {icao24}",
+                "station,station_id~Main Street,a7 => {station_id}",
+                "station_name,id~Main Street,a7~Main Street,a8~Mill,a9 => {id}",
+                "vehicle_type_id,bike_id~scooter,a7 => {bike_id}",
+                "id,route_id,vehicle_name~1,7,Anna~2,7,Anna => {vehicle_name}"
+            })
+    void shouldPreferAnIdToANameThatEntitiesCanShare(String rows, String entity) throws IOException {
+        String text = "time," + rows.replace("~", "\n2024-03-01T08:00:00,");
+
+        assertThat(guess("a.csv", text).json()).contains("\"entity\": \"" + entity + "\"");
+    }
+
+    @Test
+    void shouldDoubtANameAsTheId() throws IOException {
+        assertThat(guess("a.csv", "VesselName,ts\nANNA,1709280000\n").doubts())
+                .anyMatch(doubt -> doubt.contains("same name"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MMSI, BaseDateTime", "id, time_utc"})
+    void shouldNotTakeTheLocalZoneForTimesThatAreKnownToBeUtc(String id, String time) throws IOException {
+        MappingGuess guess = guess("a.csv", id + "," + time + "\n367000001,2024-03-01T08:00:00\n");
+
+        assertThat(guess.json()).contains("\"zone\": \"UTC\"");
+        assertThat(guess.doubts()).noneMatch(doubt -> doubt.contains("zone"));
+    }
+
+    @Test
+    void shouldSayHowToConvertAJsonArray() {
+        assertThatThrownBy(() -> guess("a.json", "[\n {\"id\": 1}]")).hasMessageContaining("jq -c '.[]'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1709280000, epoch-seconds, false",
+        "2024-03-01 08:00, iso, false",
+        "3/25/2024 8:00:00 PM, M/d/yyyy h:mm[:ss] a, false",
+        "03/04/2024 08:00, d/M/yyyy H:mm[:ss], true",
+        "01.03.2024, d.M.yyyy, false"
+    })
+    void shouldRecognizeTheFormatOfTimes(String time, String format, boolean ambiguous) throws IOException {
+        MappingGuess guess = guess("a.csv", "id,time\na," + time + "\n");
+
+        assertThat(guess.json()).contains("\"format\": \"" + format + "\"");
+        assertThat(guess.doubts().toString().contains("month first")).isEqualTo(ambiguous);
+    }
+
+    @Test
+    void shouldMakeEachFileAnEntityIfNoColumnIsAnId() throws IOException {
+        assertThat(guess("link7.csv", "TIMESTAMP,vehicleCount\n2014-08-25T00:00:00Z,3\n")
+                        .json())
+                .contains("\"entity\": \"{file}\"");
+    }
+
+    @Test
+    void shouldDoubtAnIdThatSeveralEntitiesShare() throws IOException {
+        assertThat(guess("a.csv", "operator,vehicle,ts\na,1,1709280000\nb,1,1709280000\n")
+                        .doubts())
+                .first()
+                .asString()
+                .contains("needs a second column");
+    }
+
+    @Test
+    void shouldNotMistakeLargeNumbersForTimes() {
+        assertThatThrownBy(() -> guess("a.csv", "id,count\n9000001786,1709280000\n"))
+                .hasMessageContaining("no column with times was recognized among [id, count]");
+    }
+
+    private MappingGuess guess(String name, String text) throws IOException {
+        return MappingGuess.of(Files.writeString(directory.resolve(name), text), ZoneId.of("Europe/Berlin"));
+    }
+}

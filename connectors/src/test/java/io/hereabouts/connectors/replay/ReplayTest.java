@@ -1,0 +1,159 @@
+package io.hereabouts.connectors.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import java.io.OutputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a replay turns rows into publications. */
+class ReplayTest extends InMemoryReplay {
+
+    @Test
+    void shouldMakePublicationsOfRowsInOrderOfEventTime() throws Exception {
+        Path file = file("mq;tag;stunde;q;v;ort;unused", "B;01.03.2024;1;7;48,5;;x", "A;01.03.2024;0;12;-1;\"A;B\";x");
+        ReplayReport report = run(config(file, MAPPING));
+
+        assertThat(sink.sent).hasSize(2);
+        Publication first = sink.sent.get(0).publication();
+        assertThat(sink.sent.get(0).entity()).isEqualTo(EntityId.of("mq/A"));
+        assertThat(first.getTopic()).isEqualTo("sensors/A/traffic");
+        assertThat(first.getEventTime())
+                .isEqualTo(Instant.parse("2024-02-29T23:00:00Z").toEpochMilli());
+        assertThat(text(first)).isEqualTo("{\"time\":\"2024-02-29T23:00:00Z\",\"q\":12,\"v\":-1,\"ort\":\"A;B\"}");
+        assertThat(first.getContentType()).isEqualTo("application/json");
+        assertThat(first.getPayloadFormatIndicator()).isEqualTo(1);
+        assertThat(first.getPublisher()).isEqualTo("hereabouts-replay");
+        assertThat(first.getQos()).isEqualTo(1);
+        assertThat(first.getPublicationId()).matches("[0-9a-f]{32}");
+        assertThat(text(sink.sent.get(1).publication()))
+                .isEqualTo("{\"time\":\"2024-03-01T00:00:00Z\",\"q\":7,\"v\":48.5,\"ort\":null}");
+        assertThat(report.lines()).isEqualTo(3);
+        assertThat(report.sent()).isEqualTo(2);
+        assertThat(report.acknowledged()).isEqualTo(2);
+        assertThat(report.bad()).isZero();
+        assertThat(report.firstEvent()).isEqualTo(Instant.parse("2024-02-29T23:00:00Z"));
+        assertThat(report.lastEvent()).isEqualTo(Instant.parse("2024-03-01T00:00:00Z"));
+        assertThat(sink.flushed).isTrue();
+    }
+
+    @Test
+    void shouldLocateRowsByTheirColumns() throws Exception {
+        Path file = file(
+                "mq;tag;stunde;q;v;ort;x;y",
+                "A;01.03.2024;0;1;1;x;13,4;52,5",
+                "A;01.03.2024;1;1;1;x;;",
+                "A;01.03.2024;2;1;1;x;13,4;",
+                "A;01.03.2024;3;1;1;x;52,5;113,4",
+                "A;01.03.2024;4;1;1;x;0,0;-0",
+                "A;01.03.2024;5;1;1;x;0;51,5");
+
+        ReplayReport report =
+                run(config(file, MAPPING.replaceFirst("\\{", "{\"location\": {\"lon\": \"x\", \"lat\": \"y\"},")));
+
+        assertThat(sink.sent)
+                .extracting(sent -> sent.publication().getLocation())
+                .containsExactly(
+                        new LonLat(13.4, 52.5, 0f, true, null), null, null, new LonLat(0.0, 51.5, 0f, true, null));
+        assertThat(report.warnings()).isEqualTo(Map.of("no_fix", 1L));
+        assertThat(bad)
+                .satisfiesExactly(
+                        line -> assertThat(line).contains(":4 ", "y is null, expected degrees"),
+                        line -> assertThat(line).contains(":5 ", "lat 113.4 is outside"));
+    }
+
+    @Test
+    void shouldGiveARowTheSamePublicationIdEachTimeAndNoOtherRow() throws Exception {
+        String header = "mq;tag;stunde;q;v;ort";
+        String row = "A;01.03.2024;0;1;1;x";
+        run(config(file(header, row, row), MAPPING));
+        List<String> first = sink.ids();
+        assertThat(first).doesNotHaveDuplicates();
+
+        sink.sent.clear();
+        run(config(file(header, row, row), MAPPING));
+        assertThat(sink.ids()).isEqualTo(first);
+
+        sink.sent.clear();
+        run(config(file(header, row, "A;01.03.2024;0;2;1;x"), MAPPING));
+        assertThat(sink.ids()).first().isEqualTo(first.get(0));
+        assertThat(sink.ids()).last().isNotEqualTo(first.get(1));
+    }
+
+    @Test
+    void shouldReadNdjsonWithFieldsPointersAndTheNameOfTheFile() throws Exception {
+        Path file = directory.resolve("sensors-42.ndjson.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+            out.write(
+                    """
+                    {"at": 1700000001, "data": {"speed": 57.10, "unit": "km/h", "tags": [1, 2]}, "n": 1}
+                    {"at": 1700000000.5, "data": {"speed": null}, "id": "of the line"}
+                    {"at": 1700000002, "data": {"speed": "57"}}
+                    {"data": {}}
+                    [1]
+                    {"at": 1, "at": 2}
+                    {"at": {"t": 1}}
+                    {"at": 170000000
+                    """
+                            .getBytes(StandardCharsets.UTF_8));
+        }
+        ReplayReport report = run(
+                config(
+                        file,
+                        """
+                {"fileName": "sensors-(?<id>\\\\d+)\\\\..*", "entity": "s/{id}", "topic": "t/{id}",
+                 "time": {"columns": ["at"], "format": "epoch-seconds"},
+                 "payload": {"columns": ["id", "/data/speed", "/data/unit", "/data/tags"], "numbers": ["/data/speed"],
+                             "time": "time"}}"""));
+
+        assertThat(sink.sent)
+                .extracting(s -> s.entity() + " " + text(s.publication()))
+                .containsExactly(
+                        "s/42 {\"time\":\"2023-11-14T22:13:20.500Z\",\"id\":\"42\",\"speed\":null,\"unit\":null,\"tags\":null}",
+                        "s/42 {\"time\":\"2023-11-14T22:13:21Z\",\"id\":\"42\",\"speed\":57.10,\"unit\":\"km/h\",\"tags\":[1,2]}");
+        assertThat(bad).hasSize(6);
+        assertThat(bad.subList(0, 3))
+                .containsExactly(
+                        "sensors-42.ndjson.gz:3 column /data/speed is \"57\", not a number",
+                        "sensors-42.ndjson.gz:4 has no field 'at'",
+                        "sensors-42.ndjson.gz:5 is not a JSON object");
+        assertThat(bad.get(3)).startsWith("sensors-42.ndjson.gz:6 malformed JSON at column ");
+        assertThat(bad.get(4)).isEqualTo("sensors-42.ndjson.gz:7 field 'at' is not a single value");
+        assertThat(bad.get(5)).startsWith("sensors-42.ndjson.gz:8 malformed JSON at column ");
+        assertThat(report.badLines()).isEqualTo(Map.of("payload", 1L, "columns", 2L, "json", 3L));
+    }
+
+    @Test
+    void shouldReadOtherEncodingsHeadersAndTemplates() throws Exception {
+        Path file = directory.resolve("latin.csv");
+        Files.writeString(file, "Köln\t1700000000\t5\n", Charset.forName("ISO-8859-1"));
+        run(
+                config(
+                        file,
+                        """
+                {"entity": "{ort}", "topic": "t", "separator": "\\t", "encoding": "ISO-8859-1", "qos": 0,
+                 "header": ["ort", "at", "n"], "time": {"columns": ["at"], "format": "epoch-seconds"},
+                 "payload": {"template": "{{\\"{ort}\\": {n}}}"}}"""));
+        Publication p = sink.sent.get(0).publication();
+        assertThat(sink.sent.get(0).entity().value()).isEqualTo("Köln");
+        assertThat(text(p)).isEqualTo("{\"Köln\": 5}");
+        assertThat(p.getQos()).isZero();
+        assertThat(p.getContentType()).isNull();
+    }
+
+    @Test
+    void shouldPassOverAByteOrderMark() throws Exception {
+        Path file = file("\ufeffmq;tag;stunde;q;v;ort", "A;01.03.2024;1;1;1;x");
+        assertThat(run(config(file, MAPPING)).sent()).isEqualTo(1);
+    }
+}

@@ -1,0 +1,400 @@
+package io.hereabouts.field.overlay.mft;
+
+import io.hereabouts.field.overlay.Entry;
+import io.hereabouts.field.overlay.Filter;
+import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.Message.Stamp;
+import io.hereabouts.field.overlay.Protocol;
+import io.hereabouts.model.topic.TopicName;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A broker of the protocol MFT-PubSub, which routes publications between moving brokers.
+ *
+ * <p>The brokers form a {@link SpanningTree}. Each broker stores the filters of every subscriber and the next hop to
+ * it, and forwards a publication only towards matching subscribers. A publication for an unreachable subscriber is
+ * queued, and is replayed when the subscriber or a broker on the path has migrated. docs/design/overlay.md lists the
+ * rules that the paper leaves open, and the cases in which publications are lost.
+ *
+ * <p>A subscriber is either a peer that runs an {@link MftSubscriber}, or is registered by the host with
+ * {@link #subscribe}. The filters of the host's subscribers are flooded again every 10 s, which repairs routes after a
+ * lost message.
+ */
+public final class Mft implements Protocol {
+    private static final long REFRESH_MILLIS = 10 * SpanningTree.PERIOD_MILLIS;
+    private static final long MAX_QUEUED_BYTES = 32L << 20;
+    private static final int MAX_HOPS = 64;
+    private static final int MAX_RECENT = 50_000;
+
+    /** The number of routes above which the routes of subscribers without filters are removed. */
+    private static final int MAX_ROUTES = 10_000;
+
+    /**
+     * The key by which a publication is deduplicated.
+     *
+     * @param subscriber the local subscriber that received the publication; empty for the step of forwarding it
+     */
+    private record Id(String subscriber, int run, long counter) {}
+
+    private final String id;
+    private final Network network;
+    private final Host host;
+    private final SpanningTree tree;
+    private final Map<String, Route> routes = new LinkedHashMap<>();
+
+    /**
+     * The publications that were recently forwarded or delivered. The set prevents duplicate deliveries, and routing
+     * loops while the tree changes.
+     */
+    private final Set<Id> recent = new LinkedHashSet<>();
+
+    private long refreshAt = Long.MIN_VALUE;
+
+    /**
+     * Creates a broker that is the leader of its own tree until it receives a heartbeat of a better leader.
+     *
+     * @param rank the broker with the lowest rank becomes the leader; pass the start time, so that a new broker does
+     *     not displace the current leader
+     */
+    public Mft(String id, long rank, Network network, Host host, RandomGenerator random) {
+        this.id = id;
+        this.network = network;
+        this.host = host;
+        this.tree = new SpanningTree(id, rank, network, random, new SpanningTree.Listener() {
+            @Override
+            public void migrated(@Nullable String former, String parent) {
+                migrate(former, parent);
+            }
+
+            @Override
+            public void childJoined() {
+                routes.values().forEach(Mft.this::flush);
+            }
+        });
+    }
+
+    @Override
+    public void tick(long now) {
+        tree.tick(now);
+        if (now >= refreshAt) {
+            refreshAt = now + REFRESH_MILLIS;
+            for (Route route : routes.values()) {
+                if (route.attachment == Route.Attachment.HOST && !route.filters.isEmpty()) {
+                    route.stamp = Stamp.of(route.stamp.t() + 1);
+                    flood(route.toBSub(), id);
+                }
+            }
+            if (routes.size() > MAX_ROUTES) {
+                routes.values().removeIf(route -> route.filters.isEmpty());
+            }
+        }
+        limitQueues();
+    }
+
+    private void limitQueues() {
+        long bytes = routes.values().stream().mapToLong(Route::queuedBytes).sum();
+        while (bytes > MAX_QUEUED_BYTES) {
+            Route longest = Collections.max(routes.values(), Comparator.comparingLong(Route::queuedBytes));
+            bytes -= longest.queuedBytes();
+            longest.dequeue();
+            bytes += longest.queuedBytes();
+            host.lost(1);
+        }
+    }
+
+    @Override
+    public void subscribe(String subscriber, Set<Filter> filters) {
+        Route route = route(subscriber);
+        List<Filter> added =
+                filters.stream().filter(each -> !route.filters.contains(each)).toList();
+        List<Filter> removed =
+                route.filters.stream().filter(each -> !filters.contains(each)).toList();
+        removed.forEach(route.filters::remove);
+        route.filters.addAll(added);
+        route.stamp = Stamp.of(route.stamp.t() + 1);
+        route.next = subscriber;
+        route.attachment = Route.Attachment.HOST;
+        Stamp sent = route.stamp.after(1);
+        if (added.size() + removed.size() > 1) {
+            flood(route.toBSub(), id);
+        } else if (!added.isEmpty()) {
+            flood(new Message.Sub(subscriber, added.get(0), sent), id);
+        } else {
+            flood(
+                    removed.isEmpty()
+                            ? new Message.Mig(subscriber, sent)
+                            : new Message.Uns(subscriber, removed.get(0), sent),
+                    id);
+        }
+        flush(route);
+    }
+
+    @Override
+    public void received(String peer, Message message) {
+        if (message instanceof Message.Heartbeat beat) {
+            tree.heard(peer, beat);
+        } else if (message instanceof Message.Sub sub) {
+            update(peer, sub.subscriber(), sub.stamp(), route -> {
+                route.filters.add(sub.filter());
+                return new Message.Sub(
+                        sub.subscriber(), sub.filter(), sub.stamp().after(1));
+            });
+        } else if (message instanceof Message.Uns uns) {
+            update(peer, uns.subscriber(), uns.stamp(), route -> {
+                route.filters.remove(uns.filter());
+                return new Message.Uns(
+                        uns.subscriber(), uns.filter(), uns.stamp().after(1));
+            });
+        } else if (message instanceof Message.Mig mig) {
+            update(peer, mig.subscriber(), mig.stamp(), route -> {
+                if (peer.equals(mig.subscriber())) {
+                    network.send(peer, new Message.Filters(List.copyOf(route.filters)));
+                }
+                return new Message.Mig(mig.subscriber(), mig.stamp().after(1));
+            });
+        } else if (message instanceof Message.BSub all) {
+            update(peer, all.subscriber(), all.stamp(), route -> {
+                route.filters.clear();
+                route.filters.addAll(all.filters());
+                return route.toBSub();
+            });
+        } else if (message instanceof Message.BQuery query) {
+            Route route = routes.get(query.subscriber());
+            if (route != null && route.stamp.t() > query.t()) {
+                network.send(peer, route.toBSub());
+            }
+        } else if (message instanceof Message.BMig migration) {
+            migrated(peer, migration);
+        } else if (message instanceof Message.Pub pub && checkTopicName(pub.publication())) {
+            forward(pub.publication(), peer);
+        } else if (message instanceof Message.Rep rep && checkTopicName(rep.publication())) {
+            replay(route(rep.subscriber()), rep.publication(), peer, rep.hops());
+        }
+    }
+
+    /** Returns whether a peer's publication has a valid topic name. If not, counts the publication as lost. */
+    private boolean checkTopicName(Entry publication) {
+        try {
+            TopicName.parse(publication.name());
+            return true;
+        } catch (IllegalArgumentException e) {
+            host.lost(1);
+            return false;
+        }
+    }
+
+    /**
+     * Applies a message about a subscriber and floods it through the tree, if its stamp is newer than the stored one.
+     *
+     * @param change applies the message to the route, and returns the message for the other neighbors
+     */
+    private void update(String from, String subscriber, Stamp stamp, Function<Route, Message> change) {
+        Route route = route(subscriber);
+        if (!stamp.supersedes(route.stamp)) {
+            return;
+        }
+        Set<Filter> before = new HashSet<>(route.filters);
+        boolean wasHere = route.attachment == Route.Attachment.HOST;
+        route.stamp = stamp;
+        route.leadTo(from);
+        flood(change.apply(route), from);
+        flush(route);
+        if (wasHere || !before.equals(route.filters)) {
+            host.subscribedElsewhere(subscriber, new LinkedHashSet<>(route.filters));
+        }
+    }
+
+    private void flood(Message message, String except) {
+        tree.neighbors().stream().filter(peer -> !peer.equals(except)).forEach(peer -> network.send(peer, message));
+    }
+
+    /**
+     * Redirects the routes through the former parent to the new parent, and sends the new parent a BMIG. The route to a
+     * subscriber behind a lost child is not redirected, so its publications are still queued here.
+     */
+    private void migrate(@Nullable String former, String parent) {
+        Map<String, Stamp> children = new LinkedHashMap<>();
+        Map<String, Stamp> others = new LinkedHashMap<>();
+        for (Route route : routes.values()) {
+            boolean isBelow = route.attachment != Route.Attachment.NONE || tree.isChild(route.next);
+            (isBelow ? children : others).put(route.subscriber, route.stamp);
+            if (!isBelow && (route.next.equals(former) || route.next.equals(id))) {
+                route.leadTo(parent);
+            }
+        }
+        network.send(parent, new Message.BMig(id, children, others, 1));
+        routes.values().forEach(this::flush);
+    }
+
+    private void migrated(String from, Message.BMig migration) {
+        Map<String, Map<String, Stamp>> byFormerHop = new LinkedHashMap<>();
+        migration.children().forEach((subscriber, stamp) -> {
+            Route route = route(subscriber);
+            boolean isHere = route.attachment != Route.Attachment.NONE;
+            if (isHere && route.stamp.t() == stamp.t()) {
+                // The BMIG (a broker's migration) wrongly lists a subscriber that is attached here. The brokers on its
+                // path have accepted that, and the stamp's hop count h does not always correct them. This broker
+                // therefore floods a stamp with one more repair, which supersedes theirs.
+                route.stamp = new Stamp(stamp.t(), Math.max(stamp.repairs(), route.stamp.repairs()) + 1, 0);
+                flood(route.toBSub(), id);
+            } else if (route.stamp.t() > stamp.t() || (route.stamp.supersedes(stamp) && isReachable(route))) {
+                network.send(from, route.toBSub());
+            } else {
+                if (route.stamp.t() < stamp.t()) {
+                    network.send(from, new Message.BQuery(subscriber, route.stamp.t()));
+                }
+                // A subscriber that is attached here keeps its route until the answer to the BQUERY arrives.
+                if (!isHere) {
+                    route.stamp = new Stamp(route.stamp.t(), stamp.repairs(), stamp.h() + migration.hops());
+                    byFormerHop
+                            .computeIfAbsent(route.next, none -> new LinkedHashMap<>())
+                            .put(subscriber, stamp);
+                    route.leadTo(from);
+                }
+            }
+        });
+        migration.others().forEach((subscriber, stamp) -> {
+            Route route = route(subscriber);
+            // After a network split, each of two brokers would route to the lost subscribers through the other. The
+            // leader breaks this loop, and queues their publications.
+            if (route.next.equals(from) && tree.leader().equals(id)) {
+                route.leadTo(id);
+            }
+            if (route.stamp.t() != stamp.t()) {
+                network.send(
+                        from,
+                        route.stamp.t() > stamp.t() ? route.toBSub() : new Message.BQuery(subscriber, route.stamp.t()));
+            }
+        });
+        if (migration.hops() == 1) {
+            routes.values().stream()
+                    .filter(route -> route.stamp.t() > 0
+                            && !migration.children().containsKey(route.subscriber)
+                            && !migration.others().containsKey(route.subscriber))
+                    .forEach(route -> network.send(from, route.toBSub()));
+            tree.addChild(from);
+        } else {
+            tree.removeChild(migration.broker());
+        }
+        byFormerHop.forEach((hop, children) -> {
+            if (!hop.equals(from) && tree.isNeighbor(hop)) {
+                network.send(hop, new Message.BMig(migration.broker(), children, Map.of(), migration.hops() + 1));
+            }
+        });
+        migration.children().keySet().forEach(subscriber -> flush(route(subscriber)));
+    }
+
+    @Override
+    public void appended(Entry entry) {
+        if (Entry.mustBeUploaded(entry.run())) {
+            forward(entry, id);
+        }
+    }
+
+    private void forward(Entry publication, String from) {
+        if (!isFirst("", publication)) {
+            return;
+        }
+        Set<String> hops = new LinkedHashSet<>();
+        for (Route route : routes.values()) {
+            if ((route.next.equals(from) && !from.equals(id)) || !Filter.anyMatches(route.filters, publication)) {
+                continue;
+            }
+            if (!isReachable(route)) {
+                route.enqueue(publication);
+            } else if (route.attachment != Route.Attachment.HOST) {
+                hops.add(route.next);
+            } else if (!from.equals(id)) {
+                deliver(route, publication, /* replayed= */ false);
+            }
+        }
+        hops.forEach(hop -> network.send(hop, new Message.Pub(publication)));
+    }
+
+    @Override
+    public void replay(String subscriber, Entry publication) {
+        replay(route(subscriber), publication, id, 0);
+    }
+
+    private void replay(Route route, Entry publication, String from, int hops) {
+        if (!Filter.anyMatches(route.filters, publication)) {
+            return;
+        }
+        if (route.attachment == Route.Attachment.HOST) {
+            deliver(route, publication, /* replayed= */ true);
+        } else if (isReachable(route) && !route.next.equals(from) && hops < MAX_HOPS) {
+            network.send(route.next, new Message.Rep(route.subscriber, publication, hops + 1));
+        } else {
+            route.enqueue(publication);
+        }
+    }
+
+    private void deliver(Route route, Entry publication, boolean replayed) {
+        if (isFirst(route.subscriber, publication)) {
+            host.deliver(route.subscriber, publication, replayed);
+        }
+    }
+
+    private boolean isFirst(String subscriber, Entry publication) {
+        if (recent.size() > MAX_RECENT) {
+            recent.remove(recent.iterator().next());
+        }
+        return recent.add(new Id(subscriber, publication.run(), publication.counter()));
+    }
+
+    private void flush(Route route) {
+        while (route.queuedBytes() > 0 && isReachable(route)) {
+            replay(route, route.dequeue(), id, 0);
+        }
+    }
+
+    private boolean isReachable(Route route) {
+        return route.attachment != Route.Attachment.NONE || tree.isNeighbor(route.next);
+    }
+
+    @Override
+    public void linkDown(String peer, List<Message> unconfirmed) {
+        tree.lost(peer);
+        List<Route> behind = routes.values().stream()
+                .filter(route -> route.next.equals(peer) && route.attachment != Route.Attachment.HOST)
+                .toList();
+        behind.forEach(route -> route.attachment = Route.Attachment.NONE);
+        for (Message message : unconfirmed) {
+            if (message instanceof Message.Rep rep) {
+                replay(rep.subscriber(), rep.publication());
+            } else if (message instanceof Message.Pub pub) {
+                behind.forEach(route -> replay(route, pub.publication(), id, 0));
+            }
+        }
+    }
+
+    private Route route(String subscriber) {
+        return routes.computeIfAbsent(subscriber, Route::new);
+    }
+
+    @Override
+    public Set<String> links() {
+        return tree.neighbors();
+    }
+
+    /** Returns the id of the leader among the brokers that this broker can currently reach. */
+    public String leader() {
+        return tree.leader();
+    }
+
+    /** Returns the next hop towards the leader. Empty if this broker is the leader or has lost its parent. */
+    public Optional<String> parent() {
+        return tree.parent();
+    }
+}

@@ -1,0 +1,50 @@
+package io.hereabouts.field.overlay.mft;
+
+import io.hereabouts.field.overlay.Filter;
+import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.Message.Stamp;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A subscriber of MFT-PubSub that is a network node of its own, as in the paper's simulation. Each method returns the
+ * messages that the caller must send to the subscriber's broker. Not thread-safe.
+ */
+public final class MftSubscriber {
+    private final String id;
+    private final Set<Filter> filters;
+    private long t;
+
+    public MftSubscriber(String id, Set<Filter> filters) {
+        this.id = id;
+        this.filters = new LinkedHashSet<>(filters);
+    }
+
+    /**
+     * Returns the MIG message to send after the subscriber has connected to a broker, whether the same as before or
+     * another.
+     */
+    public Message attach() {
+        return new Message.Mig(id, next());
+    }
+
+    /**
+     * Returns the SUB and UNS messages that make the filters stored by the broker equal to this subscriber's filters.
+     */
+    public List<Message> repair(Message.Filters held) {
+        List<Message> repairs = new ArrayList<>();
+        filters.stream()
+                .filter(filter -> !held.filters().contains(filter))
+                .forEach(filter -> repairs.add(new Message.Sub(id, filter, next())));
+        held.filters().stream()
+                .filter(filter -> !filters.contains(filter))
+                .forEach(filter -> repairs.add(new Message.Uns(id, filter, next())));
+        return repairs;
+    }
+
+    private Stamp next() {
+        return Stamp.of(++t);
+    }
+}

@@ -1,0 +1,243 @@
+package io.hereabouts.field.overlay.mft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.field.overlay.Entry;
+import io.hereabouts.field.overlay.Filter;
+import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.Message.Stamp;
+import io.hereabouts.field.overlay.SimulatedGroup;
+import io.hereabouts.field.overlay.SimulatedGroup.Node;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MftTest {
+    private static final Filter ALL = Filter.of("#", "");
+
+    /** Returns a group of brokers with these ids and without links. The first broker will become the leader. */
+    private static SimulatedGroup group(long seed, String... ids) {
+        Random random = new Random(seed);
+        SimulatedGroup group = new SimulatedGroup(seed, node -> new Mft(node.id, 0, node, node, random));
+        List.of(ids).forEach(group::add);
+        return group;
+    }
+
+    private static Mft broker(SimulatedGroup group, String id) {
+        return (Mft) group.node(id).protocol;
+    }
+
+    /** Attaches a subscriber to a broker as a peer, with a subscription to all publications. */
+    private static void attach(SimulatedGroup group, String subscriber, String broker) {
+        broker(group, broker).received(subscriber, new Message.Sub(subscriber, ALL, Stamp.of(1)));
+        group.settle();
+    }
+
+    /**
+     * Moves a broker to another parent immediately. Normally, the first heartbeat of a round does that after the link
+     * to the old parent has failed.
+     */
+    private static void move(SimulatedGroup group, String id, String from, String to) {
+        group.cut(id, from);
+        group.link(id, to);
+        broker(group, id).linkDown(from, List.of());
+        broker(group, id).received(to, new Message.Heartbeat("b1", 0, 1_000, "b1"));
+    }
+
+    private static List<String> wayOfAPublication(SimulatedGroup group, String from) {
+        group.sent.clear();
+        group.node(from).publish("t");
+        group.settle();
+        return group.sent;
+    }
+
+    @Test
+    void shouldMigrateOneBrokerWithTwoMessages() {
+        SimulatedGroup group = group(1, "b1", "b2", "b3");
+        group.link("b2", "b1", "b3");
+        group.run(5_000);
+        attach(group, "s", "b3");
+        group.sent.clear();
+
+        move(group, "b3", "b1", "b2");
+        group.settle();
+
+        assertThat(group.sent).containsExactly("b3>b2 BMig", "b2>b1 BMig");
+        assertThat(wayOfAPublication(group, "b1")).containsExactly("b1>b2 Pub", "b2>b3 Pub", "b3>s Pub");
+    }
+
+    /** Broker b6 moves from parent b3 to parent b4, and broker b3 moves from b1 to b2. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldTellABrokerOfAnotherMigrationBeforeOrDuringItsOwn(boolean before) {
+        SimulatedGroup group = group(1, "b1", "b2", "b3", "b4", "b5", "b6");
+        group.link("b4", "b2", "b1", "b3", "b6");
+        group.link("b3", "b5");
+        group.run(5_000);
+        attach(group, "s5", "b5");
+        attach(group, "s6", "b6");
+        if (!before) {
+            group.cut("b3", "b1");
+        }
+        group.sent.clear();
+
+        move(group, "b6", "b3", "b4");
+        group.settle();
+        assertThat(group.sent).containsExactly("b6>b4 BMig", "b4>b2 BMig", "b2>b1 BMig", "b1>b3 BMig");
+        group.sent.clear();
+        move(group, "b3", "b1", "b2");
+        group.settle();
+
+        List<String> ofTheMove = List.of("b3>b2 BMig", "b2>b1 BMig");
+        // If b3 missed the move of b6, it still lists s6 as its own subscriber. These messages repair the routes.
+        List<String> ofTheRepair = List.of(
+                "b2>b4 BMig",
+                "b4>b6 BMig",
+                "b6>b4 BSub",
+                "b4>b2 BSub",
+                "b2>b1 BSub",
+                "b2>b3 BSub",
+                "b3>b5 BSub",
+                "b3>b6 BSub");
+        assertThat(group.sent)
+                .containsExactlyInAnyOrderElementsOf(
+                        before
+                                ? ofTheMove
+                                : Stream.concat(ofTheMove.stream(), ofTheRepair.stream())
+                                        .toList());
+        assertThat(wayOfAPublication(group, "b1"))
+                .containsExactlyInAnyOrder(
+                        "b1>b2 Pub", "b2>b3 Pub", "b3>b5 Pub", "b5>s5 Pub", "b2>b4 Pub", "b4>b6 Pub", "b6>s6 Pub");
+        assertThat(wayOfAPublication(group, "b5"))
+                .containsExactlyInAnyOrder(
+                        "b5>s5 Pub", "b5>b3 Pub", "b3>b2 Pub", "b2>b4 Pub", "b4>b6 Pub", "b6>s6 Pub");
+    }
+
+    @Test
+    void shouldReplayToASubscriberThatHasMovedAndLetItRepairItsFilters() {
+        SimulatedGroup group = group(1, "b1", "b2");
+        group.link("b1", "b2");
+        group.run(3_000);
+        MftSubscriber subscriber = new MftSubscriber("s", Set.of(ALL));
+        broker(group, "b1").received("s", subscriber.attach());
+        subscriber.repair(new Message.Filters(List.of())).forEach(sub -> broker(group, "b1")
+                .received("s", sub));
+        group.settle();
+        broker(group, "b1").linkDown("s", List.of());
+        assertThat(wayOfAPublication(group, "b2")).containsExactly("b2>b1 Pub");
+        group.sent.clear();
+
+        broker(group, "b2").received("s", subscriber.attach());
+        group.settle();
+
+        assertThat(group.sent).containsExactly("b2>s Filters", "b2>b1 Mig", "b1>b2 Rep", "b2>s Rep");
+        assertThat(subscriber.repair(new Message.Filters(List.of(ALL, Filter.of("old", "")))))
+                .singleElement()
+                .isInstanceOf(Message.Uns.class);
+    }
+
+    @Test
+    void shouldQueryTheFiltersOfASubscriberThatJoinedInAnotherPartition() {
+        SimulatedGroup group = group(1, "b1", "b2");
+        attach(group, "s", "b2");
+        group.link("b1", "b2");
+        group.run(3_000);
+
+        assertThat(group.sent).containsExactly("b2>b1 BMig", "b1>b2 BQuery", "b2>b1 BSub");
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldDeliverWhatWasQueuedOnBothSidesOfASplit(int seed) {
+        SimulatedGroup group = group(seed, "b1", "b2", "b3", "b4", "b5");
+        group.nodes.values().forEach(node -> node.protocol.subscribe("at " + node.id, Set.of(ALL)));
+        // The chain is shuffled because the positions of the leaders determine which links change direction.
+        List<String> chain = new ArrayList<>(group.nodes.keySet());
+        Collections.shuffle(chain, new Random(31L * seed));
+        group.link(chain.toArray(String[]::new));
+        group.run(25_000);
+        group.cut(chain.get(1), chain.get(2));
+        List<Entry> published = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            published.add(group.any().publish("t"));
+            group.run(1_000);
+        }
+        assertThat(broker(group, chain.get(4)).leader()).isEqualTo(Collections.min(chain.subList(2, 5)));
+
+        group.link(chain.get(1), chain.get(2));
+        group.run(15_000);
+
+        group.nodes.values().forEach(node -> assertThat(Stream.concat(
+                        node.delivered.stream().map(Map.Entry::getValue), node.journal.publications().stream()))
+                .containsExactlyInAnyOrderElementsOf(published));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldKeepItsInvariantsWhileLinksComeAndGo(int seed) {
+        SimulatedGroup group = group(seed, "b1", "b2", "b3", "b4", "b5", "b6", "b7");
+        List<Node> nodes = List.copyOf(group.nodes.values());
+        nodes.forEach(node ->
+                node.protocol.subscribe("t/" + node.id, Set.of(Filter.of("t/" + node.id, ""), Filter.of("all", ""))));
+        Set<Map.Entry<String, Entry>> delivered = new HashSet<>();
+        group.invariants = () -> nodes.forEach(node -> {
+            for (Map.Entry<String, Entry> each : node.delivered) {
+                assertThat(each.getValue().name()).isIn(each.getKey(), "all");
+                assertThat(delivered.add(each)).as("%s comes once", each).isTrue();
+            }
+            node.delivered.clear();
+        });
+        group.loss = 0.1;
+        for (int step = 0; step < 300; step++) {
+            switch (group.random.nextInt(8)) {
+                case 0 -> group.link(group.any().id, group.any().id);
+                case 1, 2 -> group.cut(group.any().id, group.any().id);
+                default -> group.any().publish(group.random.nextBoolean() ? "all" : "t/" + group.any().id);
+            }
+            group.run(300);
+        }
+        group.loss = 0;
+        group.run(30_000);
+
+        for (Node node : nodes) {
+            Set<String> partition = partitionOf(group, node.id);
+            assertThat(broker(group, node.id).leader()).isEqualTo(Collections.min(partition));
+            String at = node.id;
+            for (int hops = 0; hops < nodes.size(); hops++) {
+                String parent = broker(group, at).parent().orElse(at);
+                assertThat(parent.equals(at) || group.reaches(at, parent)).isTrue();
+                at = parent;
+            }
+            assertThat(at).isEqualTo(Collections.min(partition));
+            Entry last = node.publish("all");
+            group.settle();
+            partition.stream().filter(other -> !other.equals(node.id)).forEach(other -> assertThat(delivered)
+                    .contains(Map.entry("t/" + other, last)));
+        }
+    }
+
+    private static Set<String> partitionOf(SimulatedGroup group, String id) {
+        Set<String> partition = new HashSet<>(Set.of(id));
+        for (int i = 0; i < group.nodes.size(); i++) {
+            group.nodes.keySet().stream()
+                    .filter(other -> partition.stream().anyMatch(each -> group.reaches(each, other)))
+                    .toList()
+                    .forEach(partition::add);
+        }
+        return partition;
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, 25);
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The network of the overlay: discovery by UDP, links by TCP with mutual TLS, and the credentials of a group. Start
- * with {@link io.hereabouts.overlay.transport.Transport}.
- */
-@NullMarked
-package io.hereabouts.overlay.transport;
-
-import org.jspecify.annotations.NullMarked;

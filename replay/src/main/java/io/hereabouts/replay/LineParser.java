@@ -1,7 +1,0 @@
-package io.hereabouts.replay;
-
-/** Parses a line of text into a {@link Row}. */
-interface LineParser {
-
-    Row parse(String line) throws BadLineException;
-}

@@ -1,8 +1,0 @@
-/**
- * Writes replayed publications directly to Kafka. Start with
- * {@link io.hereabouts.runtime.publish.KafkaPublicationSink}.
- */
-@NullMarked
-package io.hereabouts.replay.kafka;
-
-import org.jspecify.annotations.NullMarked;

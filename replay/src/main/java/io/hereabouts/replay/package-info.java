@@ -1,9 +1,0 @@
-/**
- * Replays historical CSV, NDJSON and GPX files as publications, in the order and at the pace of their event times.
- * Start with {@link io.hereabouts.replay.Replay}, which runs a replay, and {@link io.hereabouts.replay.Mapping}, which
- * converts a row into a publication.
- */
-@NullMarked
-package io.hereabouts.replay;
-
-import org.jspecify.annotations.NullMarked;
