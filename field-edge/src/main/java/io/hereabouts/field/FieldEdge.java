@@ -15,16 +15,21 @@ import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.EventLoopBarrier;
+import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.Shares;
+import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Files;
@@ -50,7 +55,9 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     private final FieldConfig config;
-    private final EdgeLifecycle lifecycle;
+    private final Started owned;
+    private final Fencing fencing = new Fencing();
+    private final EdgeHealth health;
     private final EdgeLoop loop;
     private final JournalStore store;
     private final JournalThread thread;
@@ -68,16 +75,22 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
      * Wires and starts the parts of the edge. The calling thread may read the journal here, because the journal thread
      * runs no task until the sessions are restored.
      */
-    private FieldEdge(FieldConfig config, EdgeLifecycle lifecycle, MeterRegistry registry) throws InterruptedException {
+    private FieldEdge(FieldConfig config, Started owned, MeterRegistry registry, Clock clock)
+            throws InterruptedException {
         EdgeConfig edgeConfig = config.edge();
         var edgeMetrics = new EdgeMetrics(edgeConfig.edge(), registry);
         var metrics = new FieldMetrics(registry);
         this.config = config;
-        this.lifecycle = lifecycle;
-        this.loop = lifecycle.loop();
-        var devices = new Devices(lifecycle, edgeConfig, edgeMetrics);
+        this.owned = owned;
+        this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + edgeConfig.edge(), clock, fencing::failOnLoop));
+        this.health = new EdgeHealth(fencing, loop);
+        var lifecycle = new EdgeLifecycle(owned, loop, fencing, health);
+        var run = RunId.random();
+        var eventLoops = new EventLoopBarrier();
+
+        var devices = lifecycle.own(new Devices(edgeConfig, edgeMetrics));
         this.store = new JournalStore(config.directory().resolve("journal"));
-        this.thread = lifecycle.own(new JournalThread(lifecycle, edgeConfig, store));
+        this.thread = lifecycle.own(new JournalThread(fencing, edgeConfig, clock, store));
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());
         var journal = new FieldJournal(store, space, edgeConfig, loop, edgeMetrics);
         this.members = new StoredMembers(journal);
@@ -89,7 +102,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 new ClientLocations(config.edge().edgeSettings().locationMaxAge()));
         var router = new LocalRouter(edgeConfig, loop, edgeMetrics, table, members, demands, gateways::isAnyOnline);
         var subscriptions = router.subscriptions;
-        var stored = new JournalSessions(edgeConfig, loop, thread, store);
+        var stored = new JournalSessions(edgeConfig, run, loop, thread, store, space::hasFailed);
         var log = new JournalLog(edgeConfig, loop, thread, store, router);
         var fanOut = new FanOut(
                 subscriptions.table(),
@@ -117,7 +130,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 subscriptions,
                 (neighborhood, entity) -> members.contains(neighborhood, entity.value()));
         var backpressure = Backpressure.start(
-                lifecycle, edgeConfig.edge(), edgeMetrics, JournalSink.BUFFER_BYTES, () -> space.full()
+                edgeConfig.edge(), run, loop, eventLoops, edgeMetrics, JournalSink.BUFFER_BYTES, () -> space.full()
                         .isPresent());
         var sink = new JournalSink(thread, journal, space, log, backpressure);
         var publishing = new Publishing(
@@ -138,6 +151,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                         settings, lifecycle, edgeConfig, loop, thread, store, journal, demands, metrics));
         var broker = new Broker(
                 lifecycle,
+                fencing,
+                health,
                 edgeConfig,
                 loop,
                 edgeMetrics,
@@ -150,8 +165,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 dispatcher,
                 shared,
                 retained,
-                stored,
-                space::hasFailed);
+                stored);
         router.addStatusListener(broker.statuses());
         group.ifPresent(member -> {
             var roaming = new Roaming(
@@ -169,22 +183,23 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 loop.execute(roaming::start);
             });
         });
-        lifecycle.afterStart(() -> thread.execute(() -> start(log, dispatcher, retained)));
+        lifecycle.afterStart(() -> thread.execute(() -> start(log, dispatcher, retained, eventLoops)));
         lifecycle.own(() -> CompletableFuture.runAsync(uplink::stop, thread).join());
         loop.every(Peers.ROUND, () -> {
             long needed = Math.min(stored.lowestNeeded(), dispatcher.lowestNeeded());
             thread.execute(() -> space.needed(needed));
         });
-        lifecycle.watch(space);
+        health.watch(space);
         FieldMetrics.gauges(edgeMetrics, () -> lastStatus);
         this.routes = broker.routes(Optional.empty());
-        this.hivemq = broker.start(Optional.empty());
+        this.hivemq = broker.start(eventLoops, Optional.empty());
     }
 
-    private void start(JournalLog log, DeliveryDispatcher dispatcher, RetainedMessages retained) {
+    private void start(
+            JournalLog log, DeliveryDispatcher dispatcher, RetainedMessages retained, EventLoopBarrier eventLoops) {
         boolean replicates = group.filter(member -> member.replicates).isPresent();
         thread.inEachCommit(uplink::advance);
-        log.feed(dispatcher, retained, space, lifecycle.eventLoops());
+        log.feed(dispatcher, retained, space, eventLoops);
         thread.every(EdgeLoop.TICK, () -> {
             space.check();
             gateways.tick(replicates);
@@ -202,13 +217,11 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     public static FieldEdge launch(FieldConfig config, MeterRegistry registry, Clock clock)
             throws InterruptedException {
         config.edge().listeners().requireFree();
-        var lifecycle = new EdgeLifecycle(config.edge().edge(), clock);
+        var owned = new Started();
         try {
-            FieldEdge edge = new FieldEdge(config, lifecycle, registry);
-            lifecycle.closeWhenFenced();
-            return edge;
+            return new FieldEdge(config, owned, registry, clock);
         } catch (InterruptedException | RuntimeException e) {
-            lifecycle.close();
+            owned.close();
             throw e;
         }
     }
@@ -275,7 +288,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     /** Returns a stage that completes with the reason if the edge stops by itself after an unexpected error. */
     public CompletionStage<String> end() {
-        return lifecycle.end();
+        return fencing.end();
     }
 
     /**
@@ -284,17 +297,17 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
      */
     @Override
     public Optional<String> dead() {
-        return lifecycle.dead();
+        return health.dead();
     }
 
     /** Returns the reasons why the edge is not ready, such as a full journal. An edge without uplink is still ready. */
     @Override
     public List<String> notReady() {
-        return lifecycle.notReady();
+        return health.notReady();
     }
 
     @Override
     public void close() {
-        lifecycle.close();
+        owned.close();
     }
 }

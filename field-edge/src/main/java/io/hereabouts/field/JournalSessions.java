@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.session.SessionLog;
 import io.hereabouts.bridge.session.SessionStore;
 import io.hereabouts.field.overlay.Codec;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +39,11 @@ final class JournalSessions implements SessionStore {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Stored(long number, long time, byte[] key, byte[] value) {}
 
+    private final RunId run;
     private final EdgeLoop loop;
     private final JournalThread thread;
     private final JournalStore store;
+    private final BooleanSupplier hasFailed;
     private final Peers peers;
     private final List<Consumer<ConsumerRecord<byte[], byte[]>>> followers = new CopyOnWriteArrayList<>();
 
@@ -51,11 +55,19 @@ final class JournalSessions implements SessionStore {
      * Loads the stored sessions. Reads the journal on the calling thread, so it must be called before the journal
      * thread runs any task.
      */
-    JournalSessions(EdgeConfig config, EdgeLoop loop, JournalThread thread, JournalStore store) {
+    JournalSessions(
+            EdgeConfig config,
+            RunId run,
+            EdgeLoop loop,
+            JournalThread thread,
+            JournalStore store,
+            BooleanSupplier hasFailed) {
         StoredSessions registry = new StoredSessions();
+        this.run = run;
         this.loop = loop;
         this.thread = thread;
         this.store = store;
+        this.hasFailed = hasFailed;
         this.peers = new Peers(config.edge(), registry);
         store.values(PREFIX, Stored.class).stream()
                 .sorted(Comparator.comparingLong(Stored::number))
@@ -75,6 +87,16 @@ final class JournalSessions implements SessionStore {
      * Registers a consumer that receives each session record on the edge loop after it has been written. Writes are
      * held back until the first consumer is registered, so that no write goes unconfirmed.
      */
+    @Override
+    public RunId run() {
+        return run;
+    }
+
+    @Override
+    public boolean isDown() {
+        return hasFailed.getAsBoolean();
+    }
+
     @Override
     public void follow(Consumer<ConsumerRecord<byte[], byte[]>> each) {
         followers.add(each);

@@ -1,8 +1,9 @@
 package io.hereabouts.field;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.Fencing;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,10 +30,10 @@ final class JournalThread implements Executor, AutoCloseable {
     private volatile boolean closed;
 
     /** Starts the thread. It takes ownership of the store, which {@link #close} closes. */
-    JournalThread(EdgeLifecycle lifecycle, EdgeConfig config, JournalStore store) {
-        this.loop = new EdgeLoop(config.clientId("journal"), lifecycle.loop().clock(), error -> {
+    JournalThread(Fencing fencing, EdgeConfig config, Clock clock, JournalStore store) {
+        this.loop = new EdgeLoop(config.clientId("journal"), clock, error -> {
             failed = true;
-            lifecycle.fail(error);
+            fencing.fail(error);
         });
         loop.startTimers();
         this.store = store;

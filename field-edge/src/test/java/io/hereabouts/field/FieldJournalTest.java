@@ -6,8 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.model.interest.EdgeId;
@@ -41,8 +42,8 @@ class FieldJournalTest {
     private final EdgeConfig config = EdgeConfig.builder(
                     EdgeId.of("bus"), KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
             .build();
-    private final EdgeLifecycle lifecycle =
-            new EdgeLifecycle(config.edge(), Clock.fixed(Instant.ofEpochSecond(100), ZoneOffset.UTC));
+    private final EdgeLoop loop =
+            new EdgeLoop("edge", Clock.fixed(Instant.ofEpochSecond(100), ZoneOffset.UTC), new Fencing()::failOnLoop);
     private JournalStore store;
     private JournalSpace space;
     private FieldJournal journal;
@@ -51,14 +52,14 @@ class FieldJournalTest {
     void open() {
         store = new JournalStore(directory.resolve("journal"));
         space = new JournalSpace(store, directory, JOURNAL_BYTES);
-        journal = new FieldJournal(
-                store, space, config, lifecycle.loop(), new EdgeMetrics(config.edge(), new SimpleMeterRegistry()));
+        journal =
+                new FieldJournal(store, space, config, loop, new EdgeMetrics(config.edge(), new SimpleMeterRegistry()));
     }
 
     @AfterEach
     void close() {
         store.close();
-        lifecycle.close();
+        loop.close();
     }
 
     private void retain(String key, String payload) {
@@ -178,8 +179,8 @@ class FieldJournalTest {
     void shouldSubtractTheWaitingTimeFromTheExpiry() throws Exception {
         byte[] body =
                 Framing.encode(relayed(publication("x")).setExpiresIn(60_000L).build());
-        Entry sent = journal.outgoing(new JournalStore.Row(
-                0, new Entry(peerRun(), 1, "bus/7", 0, body), lifecycle.loop().now() - 45_000, "id", ""));
+        Entry sent = journal.outgoing(
+                new JournalStore.Row(0, new Entry(peerRun(), 1, "bus/7", 0, body), loop.now() - 45_000, "id", ""));
         assertThat(Framing.decode(sent.body(), RelayedPublication.class).getExpiresIn())
                 .isEqualTo(15_000);
     }
@@ -207,7 +208,7 @@ class FieldJournalTest {
 
     @Test
     void shouldLeaveOtherRunsToTheGatewayWithTheLowestIdAndLearnItsProgress() {
-        Gateways gateways = new Gateways(config, lifecycle.loop(), journal, store);
+        Gateways gateways = new Gateways(config, loop, journal, store);
         retain("bus/7", "own");
         assertThat(gateways.uploads(peerRun() ^ 4)).isTrue();
 

@@ -14,9 +14,12 @@ import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.EventLoopBarrier;
+import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionAuthorizer;
 import io.hereabouts.bridge.session.SessionService;
@@ -28,7 +31,6 @@ import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.WillWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * Builds and starts the features that an ordinary edge and a field edge have in common: sessions, subscribing, wills,
@@ -40,6 +42,7 @@ import java.util.function.BooleanSupplier;
 public final class Broker {
 
     private final EdgeLifecycle lifecycle;
+    private final EdgeHealth health;
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
@@ -56,10 +59,11 @@ public final class Broker {
      * Constructs the features, and restores the sessions that the edge stored before its restart.
      *
      * @param retained sends retained messages to new subscriptions
-     * @param storeDown returns true while the session store is known to be unavailable
      */
     public Broker(
             EdgeLifecycle lifecycle,
+            Fencing fencing,
+            EdgeHealth health,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
@@ -72,9 +76,9 @@ public final class Broker {
             DeliveryDispatcher dispatcher,
             SharedSubscriptions shared,
             RetainedSource retained,
-            SessionStore store,
-            BooleanSupplier storeDown) {
+            SessionStore store) {
         this.lifecycle = lifecycle;
+        this.health = health;
         this.config = config;
         this.loop = loop;
         this.metrics = metrics;
@@ -84,9 +88,10 @@ public final class Broker {
         this.statuses = new StatusTopics(config, loop, subscriptions, dispatcher.outboxes()::sendUnstored);
         this.named = new NamedSubscriptions(loop, metrics, devices, security, subscriptions.table());
         var authorizer = new SessionAuthorizer(config, loop, metrics, security, table, subscriptions.table());
-        var wills = new WillWriter(lifecycle, config, loop, metrics, publishing, security::mayPublishWill);
+        var wills = new WillWriter(fencing, config, loop, metrics, publishing, security::mayPublishWill);
         this.sessions = new SessionService(
                 lifecycle,
+                fencing,
                 config,
                 loop,
                 metrics,
@@ -97,8 +102,8 @@ public final class Broker {
                 shared,
                 wills,
                 lookup,
-                List.of(retained, authorizer, statuses, named),
-                storeDown);
+                List.of(retained, authorizer, statuses, named));
+        health.checkReadiness(sessions::notReady);
         this.subscribing = new SubscriptionService(
                 config,
                 loop,
@@ -137,7 +142,7 @@ public final class Broker {
 
     /** Creates the HTTP routes for operators. */
     public EdgeRoutes routes(Optional<FieldEdges> fieldEdges) {
-        return new EdgeRoutes(lifecycle, config, metrics, security, sessions, clients, fieldEdges);
+        return new EdgeRoutes(health, config, metrics, security, sessions, clients, fieldEdges);
     }
 
     /**
@@ -146,9 +151,10 @@ public final class Broker {
      * @param fieldEdges empty if this edge cannot be the uplink of field edges
      * @throws IllegalStateException if HiveMQ does not start
      */
-    public EmbeddedBroker start(Optional<FieldEdges> fieldEdges) throws InterruptedException {
-        var connections = new Connections(
-                lifecycle,
+    public EmbeddedBroker start(EventLoopBarrier eventLoops, Optional<FieldEdges> fieldEdges)
+            throws InterruptedException {
+        var connections = lifecycle.own(new Connections(
+                health,
                 config,
                 loop,
                 metrics,
@@ -159,8 +165,9 @@ public final class Broker {
                 subscribing,
                 named,
                 statuses,
-                fieldEdges);
-        EmbeddedBroker hivemq = EmbeddedBroker.launch(lifecycle, config, loop, metrics, connections);
+                fieldEdges));
+        EmbeddedBroker hivemq =
+                lifecycle.own(EmbeddedBroker.launch(config, loop.clock(), metrics, health, eventLoops, connections));
         lifecycle.start();
         return hivemq;
     }

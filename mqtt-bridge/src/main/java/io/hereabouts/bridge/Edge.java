@@ -22,18 +22,24 @@ import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.retained.RetainedPublications;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeProducers;
+import io.hereabouts.bridge.runtime.EventLoopBarrier;
+import io.hereabouts.bridge.runtime.Fencing;
+import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.security.AccessControl;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionTopic;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
+import io.hereabouts.bridge.subscription.InterestWriter;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
 import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -59,48 +65,72 @@ import org.apache.kafka.clients.admin.Admin;
  */
 public final class Edge implements AutoCloseable, HealthCheck {
 
-    /** Starts and stops the parts of the edge. Package-private, so that tests can reach the edge loop and block it. */
-    final EdgeLifecycle lifecycle;
+    // These two are package-private, so that tests can block the edge loop and probe it.
+    final EdgeLoop loop;
+    final EdgeHealth health;
 
+    private final Started owned;
+    private final Fencing fencing = new Fencing();
     private final EdgeConfig config;
-
     private final EmbeddedBroker hivemq;
-
     private final ClientReports clients;
     private final EdgeRoutes routes;
     private final ClusterMember member;
 
     /**
-     * Constructs the features in the order of their dependencies, and opens the listeners. Each feature registers its
-     * threads, health checks and cleanup with {@code lifecycle}.
+     * Constructs the features in the order of their dependencies, and opens the listeners. Everything that has to be
+     * closed is added to {@code owned}.
      */
-    private Edge(EdgeLifecycle lifecycle, EdgeConfig config, EdgeMetrics metrics) throws InterruptedException {
-        EdgeLoop loop = lifecycle.loop();
-        var devices = new Devices(lifecycle, config, metrics);
+    private Edge(Started owned, EdgeConfig config, EdgeMetrics metrics) throws InterruptedException {
+        this.owned = owned;
+        this.config = config;
+        this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + config.edge(), Clock.systemUTC(), fencing::failOnLoop));
+        this.health = new EdgeHealth(fencing, loop);
+        var lifecycle = new EdgeLifecycle(owned, loop, fencing, health);
+        var run = RunId.random();
+        var eventLoops = new EventLoopBarrier();
+
+        var devices = lifecycle.own(new Devices(config, metrics));
         Generations initial = ClusterMember.checkTopics(config);
         Admin admin = Admin.create(config.kafka().base(config.clientId("admin")));
         lifecycle.own(() -> admin.close(Duration.ZERO));
-        EdgeProducers producers = EdgeProducers.open(lifecycle, config, initial);
-        this.member = ClusterMember.join(lifecycle, config, loop, metrics, producers, initial);
-
-        var sessionTopic = new SessionTopic(lifecycle, config, loop);
+        EdgeProducers producers = EdgeProducers.open(lifecycle, health, config, initial);
+        var interests = new InterestWriter(config, loop, producers.control());
+        this.member = ClusterMember.join(
+                lifecycle,
+                fencing,
+                health,
+                config,
+                run,
+                loop,
+                metrics,
+                producers.control(),
+                initial,
+                interests::isFlushed);
+        var sessionTopic = new SessionTopic(lifecycle, fencing, config, run, loop, producers.kafkaDown());
 
         var table =
                 new ClientAttributes(new ClientLocations(config.edgeSettings().locationMaxAge()));
         var backpressure = Backpressure.start(
-                lifecycle, config.edge(), metrics, producers.publications().bufferBytes(), producers.kafkaDown());
+                config.edge(),
+                run,
+                loop,
+                eventLoops,
+                metrics,
+                producers.publications().bufferBytes(),
+                producers.kafkaDown());
         var writer = new PublicationWriter(producers, config.topics().at(initial.published()), backpressure);
-        var store = new SubscriptionStore(lifecycle, config, loop, metrics, producers, initial, table);
+        var store = new SubscriptionStore(lifecycle, fencing, config, loop, metrics, interests, initial, table);
         var subscriptions = store.subscriptions();
         var generations = member.followGenerations(initial, writer, subscriptions);
         var logs = new KafkaDeliveryLog(lifecycle, config, loop, admin, generations);
         var fanOut = new FanOut(subscriptions.table(), table, metrics, new CpuQuotas(), config.names());
-        var shared =
-                SharedSubscriptions.start(lifecycle, loop, metrics, sessionTopic.peers(), fanOut, store, writer, logs);
+        var shared = SharedSubscriptions.start(
+                lifecycle, fencing, loop, metrics, sessionTopic.peers(), fanOut, store, writer, logs);
         var outboxes = new Outboxes(config, metrics, loop.clock(), logs, fanOut, shared);
         var retained = new RetainedPublications(
                 lifecycle, config, loop, metrics, admin, writer, generations, subscriptions, outboxes);
-        var security = new Security(lifecycle, config, loop, metrics, subscriptions, generations);
+        var security = new Security(lifecycle, health, config, loop, metrics, subscriptions, generations);
         ReplayThrottle replays =
                 lifecycle.own(ReplayThrottle.start(config.kafka(), config.clientId("lag"), () -> config.topics()
                         .at(generations.get().published())));
@@ -114,12 +144,15 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 writer,
                 retained.sink(),
                 security::isKnown);
-        var consumer =
-                new DeliveryConsumer(lifecycle, config, loop, metrics, sessionTopic.checkpoint(), backpressure::passed);
+        var consumer = new DeliveryConsumer(
+                lifecycle, config, loop, eventLoops, metrics, sessionTopic.checkpoint(), backpressure::passed);
         var dispatcher = new DeliveryDispatcher(
                 table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
+
         var broker = new Broker(
                 lifecycle,
+                fencing,
+                health,
                 config,
                 loop,
                 metrics,
@@ -132,8 +165,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 dispatcher,
                 shared,
                 retained,
-                sessionTopic,
-                producers.kafkaDown());
+                sessionTopic);
+        var unused = broker.sessions().vacated().thenRun(member::vacate);
         var fieldEdges = Optional.of(new FieldEdges(
                 lifecycle,
                 config,
@@ -144,16 +177,15 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 subscriptions.table(),
                 broker.statuses(),
                 generations));
+
         store.withdrawStale();
         var control = new ControlRecords(
                 subscriptions, broker.subscribing(), broker.statuses(), metrics, broker.sessions()::interestsChanged);
         consumer.follow(dispatcher, control, shared::capacity);
         retained.start(dispatcher::position);
-        this.lifecycle = lifecycle;
-        this.config = config;
         this.clients = broker.clients();
         this.routes = broker.routes(fieldEdges);
-        this.hivemq = broker.start(fieldEdges);
+        this.hivemq = broker.start(eventLoops, fieldEdges);
     }
 
     /**
@@ -180,17 +212,15 @@ public final class Edge implements AutoCloseable, HealthCheck {
      */
     public static Edge launch(EdgeConfig config, MeterRegistry registry) {
         config.listeners().requireFree();
-        var lifecycle = new EdgeLifecycle(config.edge(), Clock.systemUTC());
+        var owned = new Started();
         try {
-            Edge edge = new Edge(lifecycle, config, new EdgeMetrics(config.edge(), registry));
-            lifecycle.closeWhenFenced();
-            return edge;
+            return new Edge(owned, config, new EdgeMetrics(config.edge(), registry));
         } catch (InterruptedException e) {
-            lifecycle.close();
+            owned.close();
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while starting edge " + config.edge(), e);
         } catch (RuntimeException e) {
-            lifecycle.close();
+            owned.close();
             throw e;
         }
     }
@@ -231,13 +261,13 @@ public final class Edge implements AutoCloseable, HealthCheck {
      * edge then stops by itself.
      */
     public CompletionStage<String> end() {
-        return lifecycle.end();
+        return fencing.end();
     }
 
     /** Returns the reason if a thread of the edge has failed or is stuck, or if the edge has lost its lease. */
     @Override
     public Optional<String> dead() {
-        return lifecycle.dead();
+        return health.dead();
     }
 
     /**
@@ -246,12 +276,12 @@ public final class Edge implements AutoCloseable, HealthCheck {
      */
     @Override
     public List<String> notReady() {
-        return lifecycle.notReady();
+        return health.notReady();
     }
 
     /** Drains the connections, closes the listeners, stores the sessions, and stops the edge. */
     @Override
     public void close() {
-        lifecycle.close();
+        owned.close();
     }
 }

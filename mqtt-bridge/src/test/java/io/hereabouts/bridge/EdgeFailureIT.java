@@ -37,7 +37,7 @@ class EdgeFailureIT {
         MqttTestClient publisher = stack.client(edge, "publisher");
         publisher.publish("t", AT_LEAST_ONCE, "2", "entity", "a");
 
-        edge.lifecycle.loop().execute(() -> {
+        edge.loop.execute(() -> {
             throw new IllegalStateException("half done");
         });
 
@@ -86,7 +86,7 @@ class EdgeFailureIT {
     void shouldFailLivenessWhileAThreadIsStuck() {
         stack.client(edge, "any");
 
-        assertDeadWhileBlocked("the edge loop", edge.lifecycle.loop());
+        assertDeadWhileBlocked("the edge loop", edge.loop);
         assertDeadWhileBlocked("an MQTT event loop", Channels.anyEventLoop(edge.hivemq()));
     }
 
@@ -96,7 +96,7 @@ class EdgeFailureIT {
         try {
             // The test ticks the watchdog itself, so that it need not wait 30 s.
             await().pollInterval(Duration.ofMillis(10)).untilAsserted(() -> {
-                edge.lifecycle.watchdog().tick();
+                edge.health.probeThreads();
                 assertThat(edge.dead().orElse("live")).startsWith(name + " is stuck");
             });
         } finally {

@@ -7,7 +7,6 @@ import io.hereabouts.bridge.diagnostics.Disclosure;
 import io.hereabouts.bridge.diagnostics.Paging;
 import io.hereabouts.bridge.diagnostics.Paging.Page;
 import io.hereabouts.bridge.relay.FieldEdges;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.security.Audit;
@@ -21,6 +20,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.runtime.ops.ClientInfo;
 import io.hereabouts.runtime.ops.EdgeSummary;
+import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.Route;
@@ -53,7 +53,7 @@ public final class EdgeRoutes {
         Object answer(Caller caller, Map<String, String> parameters);
     }
 
-    private final EdgeLifecycle lifecycle;
+    private final HealthCheck health;
     private final EdgeMetrics metrics;
     private final EdgeId id;
     private final HttpAuthenticator authenticator;
@@ -65,14 +65,14 @@ public final class EdgeRoutes {
     private final Shares answering = new Shares("requests", 24, Duration.ZERO);
 
     public EdgeRoutes(
-            EdgeLifecycle lifecycle,
+            HealthCheck health,
             EdgeConfig config,
             EdgeMetrics metrics,
             Security security,
             SessionService sessions,
             ClientReports clients,
             Optional<FieldEdges> fieldEdges) {
-        this.lifecycle = lifecycle;
+        this.health = health;
         this.metrics = metrics;
         this.id = config.edge();
         this.authenticator = new HttpAuthenticator(security.access(), security.audit());
@@ -128,7 +128,7 @@ public final class EdgeRoutes {
 
     private EdgeSummary summary(Caller caller, String address) {
         caller.require(Permission.ADMINISTER);
-        List<String> reasons = lifecycle.dead().map(List::of).orElseGet(lifecycle::notReady);
+        List<String> reasons = health.dead().map(List::of).orElseGet(health::notReady);
         return new EdgeSummary(
                 id.value(),
                 address,

@@ -3,10 +3,13 @@ package io.hereabouts.bridge.cluster;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.runtime.CompactedTopicWriter;
+import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.EdgeProducers;
+import io.hereabouts.bridge.runtime.EdgeProducer;
+import io.hereabouts.bridge.runtime.Fencing;
+import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Generations;
@@ -14,6 +17,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +34,7 @@ public final class ClusterMember {
     private static final int MISSED_HEARTBEATS = 3;
 
     private final EdgeLifecycle lifecycle;
+    private final EdgeHealth health;
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final Lease lease;
@@ -39,11 +44,19 @@ public final class ClusterMember {
 
     private volatile boolean hasCreatedTopic;
     private volatile boolean hasListened;
+    private volatile boolean isVacant;
 
     private ClusterMember(
-            EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop, Lease lease, LeaseWatch watch, boolean isNew) {
+            EdgeLifecycle lifecycle,
+            EdgeHealth health,
+            EdgeConfig config,
+            EdgeLoop loop,
+            Lease lease,
+            LeaseWatch watch,
+            boolean isNew) {
         this.isNew = isNew;
         this.lifecycle = lifecycle;
+        this.health = health;
         this.config = config;
         this.loop = loop;
         this.lease = lease;
@@ -63,46 +76,47 @@ public final class ClusterMember {
     /**
      * Acquires the lease of the edge id, schedules its renewal, and creates the Kafka topic for the edge's deliveries.
      *
+     * @param interestsFlushed tests on the edge loop whether Kafka has acknowledged all writes of interests. A stopping
+     *     edge deletes its lease only after that.
      * @throws IllegalStateException if another live process holds the lease
      */
     public static ClusterMember join(
             EdgeLifecycle lifecycle,
+            Fencing fencing,
+            EdgeHealth health,
             EdgeConfig config,
+            RunId run,
             EdgeLoop loop,
             EdgeMetrics metrics,
-            EdgeProducers producers,
-            Generations generations)
+            EdgeProducer producer,
+            Generations generations,
+            BooleanSupplier interestsFlushed)
             throws InterruptedException {
         Lease lease = new Lease(
                 config.edge(),
                 generations.published().number(),
-                new CompactedTopicWriter(producers.control(), config.topics().edges(), loop),
+                new CompactedTopicWriter(producer, config.topics().edges(), loop),
                 loop.clock(),
-                lifecycle.runId());
-        lifecycle.onFenced(lease::lose);
-        lifecycle.onFailure(producers.control()::abandon);
+                run.value());
+        fencing.onFenced(loop, lease::lose);
+        fencing.onLoopFailure(producer::abandon);
         EdgesLog log = lifecycle.own(new EdgesLog(config.kafka(), config.clientId("lease"), config.topics()));
         String predecessor = LeaseClaim.take(log, config.edge(), lease.record());
         LeaseWatch watch = lifecycle.own(LeaseWatch.start(
-                log,
-                config.edge(),
-                lifecycle.runId(),
-                predecessor,
-                () -> loop.execute(lease::renew),
-                (loss, reason) -> {
+                log, config.edge(), run.value(), predecessor, () -> loop.execute(lease::renew), (loss, reason) -> {
                     if (loss == LeaseWatch.Loss.SUPERSEDED) {
                         // The records under this edge id now belong to another process, so pending writes must stop.
-                        producers.control().abandon();
+                        producer.abandon();
                     }
                     metrics.leaseLost(loss.name().toLowerCase(Locale.ROOT));
                     LOG.error("{}; stopping this edge", reason);
-                    lifecycle.fence(reason);
+                    fencing.fence(reason);
                 }));
-        ClusterMember member = new ClusterMember(lifecycle, config, loop, lease, watch, predecessor.isEmpty());
-        lifecycle.own(member::leave);
+        ClusterMember member = new ClusterMember(lifecycle, health, config, loop, lease, watch, predecessor.isEmpty());
+        lifecycle.own(() -> member.leave(fencing, interestsFlushed));
         lifecycle.afterStart(() -> member.hasListened = true);
-        lifecycle.watch(watch.health());
-        lifecycle.checkReadiness(member::checkLease);
+        health.watch(watch.health());
+        health.checkReadiness(member::checkLease);
         lifecycle.afterStart(() -> loop.execute(lease::renew));
         loop.every(config.tuning().heartbeat(), lease::renew);
         loop.every(config.tuning().retry(), lease::retry);
@@ -110,20 +124,25 @@ public final class ClusterMember {
         return member;
     }
 
+    /** Reports that no session depends on the stopping edge, which may therefore leave the cluster for good. */
+    public void vacate() {
+        isVacant = true;
+    }
+
     /**
      * Deletes the lease when the edge stops, unless the edge still has sessions. In that case the lease stays, so that
      * the sessions' deliveries are kept for {@code edge.expiry}. A new edge that never accepted clients also deletes
      * the Kafka topic for its deliveries, unless somebody else has created that topic.
      */
-    private void leave() throws InterruptedException {
+    private void leave(Fencing fencing, BooleanSupplier interestsFlushed) throws InterruptedException {
         // The LeaseWatch is closed first, because it would mistake this edge's own deletion of the lease for a loss.
         watch.close();
         boolean neverServed = isNew && !hasListened;
-        if (neverServed && hasCreatedTopic && !lifecycle.isFenced()) {
+        if (neverServed && hasCreatedTopic && !fencing.isFenced()) {
             KafkaTopics.delete(config, FLUSH_TIMEOUT);
         }
         long start = System.nanoTime();
-        if (loop.await(lifecycle::isFlushed, FLUSH_TIMEOUT) && (neverServed || lifecycle.isVacant())) {
+        if (loop.await(interestsFlushed, FLUSH_TIMEOUT) && (neverServed || isVacant)) {
             loop.execute(lease::end);
             var unused = loop.await(lease::isStored, FLUSH_TIMEOUT.minusNanos(System.nanoTime() - start));
         }
@@ -138,7 +157,7 @@ public final class ClusterMember {
      */
     public Supplier<Generations> followGenerations(
             Generations known, PublicationWriter writer, Subscriptions subscriptions) throws InterruptedException {
-        return GenerationChange.follow(lifecycle, config, loop, lease, known, writer, subscriptions);
+        return GenerationChange.follow(lifecycle, health, config, loop, lease, known, writer, subscriptions);
     }
 
     /** Publishes the {@code host:port} of the edge's HTTP endpoint in its lease. Thread-safe. */

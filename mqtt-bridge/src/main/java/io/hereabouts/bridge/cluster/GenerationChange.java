@@ -2,6 +2,7 @@ package io.hereabouts.bridge.cluster;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.publish.PublicationWriter;
+import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -58,6 +59,7 @@ final class GenerationChange implements AutoCloseable {
     /** Starts following the Kafka topic {@code generations}; see {@link ClusterMember#followGenerations}. */
     static Supplier<Generations> follow(
             EdgeLifecycle lifecycle,
+            EdgeHealth health,
             EdgeConfig config,
             EdgeLoop loop,
             Lease lease,
@@ -70,7 +72,7 @@ final class GenerationChange implements AutoCloseable {
             GenerationsTopic topic = lifecycle.own(GenerationsTopic.follow(
                     config.kafka(), config.clientId("generations"), config.topics(), START_TIMEOUT, change::changed));
             lifecycle.own(change);
-            lifecycle.watch(topic);
+            health.watch(topic);
             loop.every(EdgeLoop.TICK, change::tick);
             return topic::now;
         } catch (TimeoutException e) {

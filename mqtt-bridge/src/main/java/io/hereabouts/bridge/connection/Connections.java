@@ -12,7 +12,7 @@ import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.relay.UploadSummary;
 import io.hereabouts.bridge.runtime.CpuQuotas;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.security.Acl;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>The client is authenticated first. Only then are its will and its location authorized and parsed. Only a client
  * that passes all checks can take over a client id. Thread-safe; no method blocks.
  */
-public final class Connections {
+public final class Connections implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
@@ -73,7 +73,7 @@ public final class Connections {
      * @param fieldEdges empty if this edge cannot be the uplink of field edges
      */
     public Connections(
-            EdgeLifecycle lifecycle,
+            EdgeHealth health,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
@@ -101,8 +101,13 @@ public final class Connections {
         this.subscribeRules = new SubscribeRules(config.descriptors(), config.names(), named, security);
         this.parsers = Executors.newFixedThreadPool(
                 Runtime.getRuntime().availableProcessors(), DaemonThreads.named(config.clientId("parser")));
-        lifecycle.own(parsers::shutdownNow);
-        lifecycle.watchdog().watch("the pool that parses subscriptions", parsers);
+        health.watchThread("the pool that parses subscriptions", parsers);
+    }
+
+    /** Stops the threads that parse wills and subscriptions. */
+    @Override
+    public void close() {
+        parsers.shutdownNow();
     }
 
     /**

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.EventLoopBarrier;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.TopicFollower;
@@ -49,6 +50,7 @@ public final class DeliveryConsumer {
 
     private final EdgeLifecycle lifecycle;
     private final EdgeLoop loop;
+    private final EventLoopBarrier eventLoops;
     private final EdgeMetrics metrics;
     private final Consumer<Receipt> receipts;
     private final TopicReader reader;
@@ -68,6 +70,7 @@ public final class DeliveryConsumer {
             EdgeLifecycle lifecycle,
             EdgeConfig config,
             EdgeLoop loop,
+            EventLoopBarrier eventLoops,
             EdgeMetrics metrics,
             Optional<LogPosition> checkpoint,
             Consumer<Receipt> receipts) {
@@ -77,6 +80,7 @@ public final class DeliveryConsumer {
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH_RECORDS);
         this.lifecycle = lifecycle;
         this.loop = loop;
+        this.eventLoops = eventLoops;
         this.metrics = metrics;
         this.receipts = receipts;
         this.partition = new TopicPartition(config.topics().deliveries(edge), 0);
@@ -145,8 +149,7 @@ public final class DeliveryConsumer {
         submitted = next;
         lastBatch = loop.compose(() -> {
             task.run();
-            return CompletableFuture.allOf(
-                    capacity.get(), lifecycle.eventLoops().afterBatch(bytes));
+            return CompletableFuture.allOf(capacity.get(), eventLoops.afterBatch(bytes));
         });
     }
 

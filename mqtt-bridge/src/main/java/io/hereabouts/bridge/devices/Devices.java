@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.devices;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -11,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Provides the devices file of an edge, and reloads the file when it changes. Thread-safe. */
-public final class Devices {
+public final class Devices implements AutoCloseable {
 
     private final Optional<WatchedFile<DevicesFile>> file;
 
@@ -20,12 +19,12 @@ public final class Devices {
      *
      * @throws IllegalStateException if the file is invalid; the message lists all problems
      */
-    public Devices(EdgeLifecycle lifecycle, EdgeConfig config, EdgeMetrics metrics) {
+    public Devices(EdgeConfig config, EdgeMetrics metrics) {
         this.file = config.settings()
                 .devices()
                 .file()
-                .map(path -> lifecycle.own(watch(
-                        path, config.settings().security().reload(), config.descriptors(), metrics::devicesReload)));
+                .map(path -> watch(
+                        path, config.settings().security().reload(), config.descriptors(), metrics::devicesReload));
     }
 
     private static WatchedFile<DevicesFile> watch(
@@ -52,5 +51,10 @@ public final class Devices {
      */
     public void onChange(Runnable listener) {
         file.ifPresent(watched -> watched.onChange(listener));
+    }
+
+    @Override
+    public void close() {
+        file.ifPresent(WatchedFile::close);
     }
 }

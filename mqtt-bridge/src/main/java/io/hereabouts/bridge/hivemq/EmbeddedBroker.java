@@ -7,9 +7,9 @@ import com.hivemq.embedded.EmbeddedHiveMQ;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.connection.Connections;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
-import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.EventLoopBarrier;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.netty.channel.Channel;
 import java.io.IOException;
@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -51,27 +52,30 @@ public final class EmbeddedBroker implements AutoCloseable {
     }
 
     /**
-     * Starts HiveMQ with the listeners of an edge, and waits until they accept connections. HiveMQ is closed with the
-     * edge.
+     * Starts HiveMQ with the listeners of an edge, and waits until they accept connections.
      *
      * @throws IllegalStateException if HiveMQ does not start, or is not the supported version
      */
     public static EmbeddedBroker launch(
-            EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop, EdgeMetrics metrics, Connections connections)
+            EdgeConfig config,
+            Clock clock,
+            EdgeMetrics metrics,
+            EdgeHealth health,
+            EventLoopBarrier eventLoops,
+            Connections connections)
             throws InterruptedException {
         Listeners listeners = config.listeners();
-        EmbeddedBroker broker =
-                lifecycle.own(start(listeners, config.settings().mqtt().maxPacket(), channel -> {
-                    ConnectionHandler.install(
-                            channel, connections::connect, config.edgeSettings().publishTimeout(), loop.clock());
-                    if (listeners.proxyProtocol()) {
-                        ProxyHeaderHandler.install(channel, () -> metrics.refused("connection", "no_proxy_header"));
-                    }
-                    if (lifecycle.eventLoops().add(channel.eventLoop())) {
-                        lifecycle.watchdog().watch("an MQTT event loop", channel.eventLoop());
-                    }
-                }));
-        lifecycle.checkReadiness(broker::checkListener);
+        EmbeddedBroker broker = start(listeners, config.settings().mqtt().maxPacket(), channel -> {
+            ConnectionHandler.install(
+                    channel, connections::connect, config.edgeSettings().publishTimeout(), clock);
+            if (listeners.proxyProtocol()) {
+                ProxyHeaderHandler.install(channel, () -> metrics.refused("connection", "no_proxy_header"));
+            }
+            if (eventLoops.add(channel.eventLoop())) {
+                health.watchThread("an MQTT event loop", channel.eventLoop());
+            }
+        });
+        health.checkReadiness(broker::checkListener);
         return broker;
     }
 

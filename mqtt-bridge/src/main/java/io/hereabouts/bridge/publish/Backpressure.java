@@ -1,8 +1,9 @@
 package io.hereabouts.bridge.publish;
 
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.EventLoopBarrier;
+import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.Receipt;
 import java.util.ArrayDeque;
@@ -111,15 +112,17 @@ public final class Backpressure {
      *     then, so that they receive the refusal.
      */
     public static Backpressure start(
-            EdgeLifecycle lifecycle, EdgeId edge, EdgeMetrics metrics, long bufferBytes, BooleanSupplier storeDown) {
+            EdgeId edge,
+            RunId run,
+            EdgeLoop loop,
+            EventLoopBarrier eventLoops,
+            EdgeMetrics metrics,
+            long bufferBytes,
+            BooleanSupplier storeDown) {
         var backpressure = new Backpressure(
-                edge,
-                lifecycle.runId(),
-                bufferBytes,
-                storeDown,
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        lifecycle.loop().every(EdgeLoop.TICK, () -> {
-            if (!lifecycle.eventLoops().hasWaitedSinceLastCall()) {
+                edge, run.value(), bufferBytes, storeDown, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        loop.every(EdgeLoop.TICK, () -> {
+            if (!eventLoops.hasWaitedSinceLastCall()) {
                 backpressure.tick();
             }
         });

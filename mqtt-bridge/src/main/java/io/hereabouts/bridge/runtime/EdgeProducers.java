@@ -35,21 +35,23 @@ public record EdgeProducers(
      *
      * @throws IllegalStateException if Kafka is unavailable
      */
-    public static EdgeProducers open(EdgeLifecycle lifecycle, EdgeConfig config, Generations generations) {
+    public static EdgeProducers open(
+            EdgeLifecycle lifecycle, EdgeHealth health, EdgeConfig config, Generations generations) {
         KafkaConnection kafka = config.kafka();
         TopicCatalogue topics = config.topics();
         Duration timeout = config.edgeSettings().publishTimeout();
         List<String> published = List.of(topics.at(generations.published()).publications(), topics.retained());
         List<String> control = List.of(topics.interests(), topics.edges());
-        KafkaHealth health = new KafkaHealth();
-        lifecycle.checkReadiness(() ->
-                health.isDown() ? Optional.of("Kafka does not answer: publications are refused") : Optional.empty());
+        KafkaHealth kafkaHealth = new KafkaHealth();
+        health.checkReadiness(() -> kafkaHealth.isDown()
+                ? Optional.of("Kafka does not answer: publications are refused")
+                : Optional.empty());
         return new EdgeProducers(
                 lifecycle.own(EdgeProducer.open(
-                        lingering(kafka), config.clientId("publications"), timeout, published, health)),
+                        lingering(kafka), config.clientId("publications"), timeout, published, kafkaHealth)),
                 lifecycle.own(EdgeProducer.openWithoutTimeout(kafka, config.clientId("publications-qos-2"), published)),
-                lifecycle.own(EdgeProducer.open(kafka, config.clientId("control"), timeout, control, health)),
-                health::isDown);
+                lifecycle.own(EdgeProducer.open(kafka, config.clientId("control"), timeout, control, kafkaHealth)),
+                kafkaHealth::isDown);
     }
 
     private static KafkaConnection lingering(KafkaConnection kafka) {

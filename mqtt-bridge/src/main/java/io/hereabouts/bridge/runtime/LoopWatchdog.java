@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * watched thread, and counts its own ticks until the task has run. It counts ticks and not time, so that a pause of the
  * whole process does not look like a stuck thread. Thread-safe.
  */
-public final class LoopWatchdog implements HealthCheck {
+final class LoopWatchdog implements HealthCheck {
 
     private static final int MAX_TICKS = 30;
 
@@ -21,17 +21,12 @@ public final class LoopWatchdog implements HealthCheck {
 
     private final List<Watched> watched = new CopyOnWriteArrayList<>();
 
-    /**
-     * Starts to watch a thread.
-     *
-     * @param name the thread's name in the message of the health check, such as {@code the edge loop}
-     */
-    public void watch(String name, Executor thread) {
+    void watch(String name, Executor thread) {
         watched.add(new Watched(name, thread, new AtomicInteger()));
     }
 
     /** Probes each watched thread. Must be called once a second, by a thread that is not watched. */
-    public void tick() {
+    void tick() {
         for (Watched each : watched) {
             if (each.unansweredTicks.getAndIncrement() == 0) {
                 try {

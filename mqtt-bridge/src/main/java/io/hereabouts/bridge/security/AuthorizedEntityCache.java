@@ -2,7 +2,7 @@ package io.hereabouts.bridge.security;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
+import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -33,7 +33,7 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuthorizedEntityCache.class);
 
-    private final EdgeLifecycle lifecycle;
+    private final EdgeHealth health;
     private final EdgeConfig config;
     private final Supplier<Generations> generations;
     private final Set<TopicFollower> followers = new HashSet<>();
@@ -57,8 +57,8 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
 
     private boolean closed;
 
-    AuthorizedEntityCache(EdgeLifecycle lifecycle, EdgeConfig config, Supplier<Generations> generations) {
-        this.lifecycle = lifecycle;
+    AuthorizedEntityCache(EdgeHealth health, EdgeConfig config, Supplier<Generations> generations) {
+        this.health = health;
         this.config = config;
         this.generations = generations;
     }
@@ -136,14 +136,14 @@ final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
             follower.close();
         } else {
             followers.add(follower);
-            lifecycle.watch(follower);
+            health.watch(follower);
             follower.start();
         }
     }
 
     private synchronized void stop(TopicFollower follower) {
         followers.remove(follower);
-        lifecycle.unwatch(follower);
+        health.unwatch(follower);
         follower.close();
     }
 

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.security;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -44,18 +45,13 @@ public final class Security {
      */
     public Security(
             EdgeLifecycle lifecycle,
+            EdgeHealth health,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
             Subscriptions subscriptions,
             Supplier<Generations> generations) {
-        this(
-                lifecycle,
-                config,
-                loop,
-                metrics,
-                subscriptions,
-                new AuthorizedEntityCache(lifecycle, config, generations));
+        this(lifecycle, config, loop, metrics, subscriptions, new AuthorizedEntityCache(health, config, generations));
     }
 
     /**

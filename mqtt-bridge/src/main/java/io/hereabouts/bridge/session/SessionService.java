@@ -9,6 +9,7 @@ import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,10 +36,11 @@ public final class SessionService {
     private static final Logger LOG = LoggerFactory.getLogger(SessionService.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    private final EdgeLifecycle lifecycle;
+    private final Fencing fencing;
     private final EdgeLoop loop;
-    private final BooleanSupplier kafkaDown;
+    private final SessionStore store;
     private final SessionCoordinator sessions;
+    private final CompletableFuture<Void> vacated = new CompletableFuture<>();
     private volatile boolean draining;
 
     /**
@@ -47,24 +50,24 @@ public final class SessionService {
      */
     public SessionService(
             EdgeLifecycle lifecycle,
+            Fencing fencing,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
-            SessionStore topic,
+            SessionStore store,
             ClientAttributes table,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
             SharedSubscriptions shared,
             Wills.Publisher willPublisher,
             PublicationLookup lookup,
-            List<SessionListener> listeners,
-            BooleanSupplier kafkaDown) {
-        this.lifecycle = lifecycle;
+            List<SessionListener> listeners) {
+        this.fencing = fencing;
         this.loop = loop;
-        this.kafkaDown = kafkaDown;
+        this.store = store;
         this.sessions = new SessionCoordinator(
-                topic.peers(),
-                lifecycle.runId(),
+                store.peers(),
+                store.run().value(),
                 loop,
                 loop.clock(),
                 metrics,
@@ -76,17 +79,16 @@ public final class SessionService {
                 willPublisher,
                 lookup,
                 listeners,
-                topic.openWriter(),
-                kafkaDown);
-        lifecycle.onFenced(sessions.writer::abandon);
+                store.openWriter(),
+                store::isDown);
+        fencing.onFenced(loop, sessions.writer::abandon);
         CompletableFuture.runAsync(sessions::recover, loop).join();
-        topic.follow(sessions::read);
+        store.follow(sessions::read);
         lifecycle.own(this::stop);
 
         loop.every(EdgeLoop.TICK, sessions::tick);
         loop.every(Peers.ROUND, sessions::endRound);
         lifecycle.beforeClose(this::drain);
-        lifecycle.checkReadiness(() -> draining ? Optional.of("the edge is stopping") : Optional.empty());
         Outboxes outboxes = deliveries.outboxes();
         metrics.gauge("hereabouts.edge.sessions", directory()::sessions);
         metrics.gauge("hereabouts.edge.connections", directory()::connections);
@@ -174,6 +176,19 @@ public final class SessionService {
         sessions.interestsChanged();
     }
 
+    /** Returns the reason why the edge is not ready if it has begun to drain its connections. */
+    public Optional<String> notReady() {
+        return draining ? Optional.of("the edge is stopping") : Optional.empty();
+    }
+
+    /**
+     * Returns a stage that completes if the edge stops, and no session depends on it any longer. The stage completes on
+     * the closing thread, before the features that were constructed earlier than this service are closed.
+     */
+    public CompletionStage<Void> vacated() {
+        return vacated.minimalCompletionStage();
+    }
+
     private void drain() {
         draining = true;
         loop.execute(sessions::drain);
@@ -190,18 +205,16 @@ public final class SessionService {
         CompletableFuture<Void> stored = loop.submit(sessions.writer::stop).join();
         if (await(stored::isDone)) {
             if (loop.submit(sessions::isVacant).join()) {
-                lifecycle.vacate();
+                vacated.complete(null);
             }
-        } else if (!lifecycle.isFenced()) {
+        } else if (!fencing.isFenced()) {
             LOG.warn("Kafka has not acknowledged the last checkpoint; the last deliveries will be duplicated");
         }
         loop.execute(sessions.writer::abandon);
     }
 
     private boolean await(BooleanSupplier condition) {
-        return loop.await(
-                        () -> condition.getAsBoolean() || lifecycle.isFenced() || kafkaDown.getAsBoolean(),
-                        STOP_TIMEOUT)
+        return loop.await(() -> condition.getAsBoolean() || fencing.isFenced() || store.isDown(), STOP_TIMEOUT)
                 && loop.submit(condition::getAsBoolean).join();
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.RunId;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -10,6 +11,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 public interface SessionStore {
     /** Returns the stored sessions and checkpoints. After {@link #follow}, only the edge loop may use them. */
     Peers peers();
+
+    /** Returns the run under which this process writes its claims and checkpoints. */
+    RunId run();
+
+    /** Returns whether the store is known to be unavailable. Thread-safe. */
+    boolean isDown();
 
     /** Passes each new record to the consumer, on the edge loop, once the record is durable. */
     void follow(Consumer<ConsumerRecord<byte[], byte[]>> each);

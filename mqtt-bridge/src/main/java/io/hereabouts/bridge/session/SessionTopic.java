@@ -3,7 +3,9 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.DaemonThreads;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -32,8 +35,11 @@ public final class SessionTopic implements SessionStore {
     private static final Logger LOG = LoggerFactory.getLogger(SessionTopic.class);
 
     private final EdgeLifecycle lifecycle;
+    private final Fencing fencing;
     private final EdgeConfig config;
+    private final RunId run;
     private final EdgeLoop loop;
+    private final BooleanSupplier kafkaDown;
     private final TopicReader reader;
     private final Peers peers;
 
@@ -42,11 +48,20 @@ public final class SessionTopic implements SessionStore {
      *
      * @throws KafkaException if Kafka is unavailable
      */
-    public SessionTopic(EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop) {
+    public SessionTopic(
+            EdgeLifecycle lifecycle,
+            Fencing fencing,
+            EdgeConfig config,
+            RunId run,
+            EdgeLoop loop,
+            BooleanSupplier kafkaDown) {
         StoredSessions registry = new StoredSessions();
         this.lifecycle = lifecycle;
+        this.fencing = fencing;
         this.config = config;
+        this.run = run;
         this.loop = loop;
+        this.kafkaDown = kafkaDown;
         this.reader = lifecycle
                 .own(TopicReader.open(TopicReader.longPolling(config.kafka().consumer(config.clientId("sessions")))))
                 .assign(config.topics().sessions());
@@ -57,6 +72,16 @@ public final class SessionTopic implements SessionStore {
     @Override
     public Peers peers() {
         return peers;
+    }
+
+    @Override
+    public RunId run() {
+        return run;
+    }
+
+    @Override
+    public boolean isDown() {
+        return kafkaDown.getAsBoolean();
     }
 
     @Override
@@ -98,11 +123,11 @@ public final class SessionTopic implements SessionStore {
 
     /** Stops the edge after a failed write. Otherwise a later checkpoint would confirm an incomplete commit. */
     private void failed(@Nullable Exception failure, KafkaProducer<?, ?> producer, ExecutorService thread) {
-        if (failure != null && !thread.isShutdown() && !lifecycle.isFenced()) {
+        if (failure != null && !thread.isShutdown() && !fencing.isFenced()) {
             String reason =
                     "Kafka has refused a record of topic " + config.topics().sessions() + ": " + failure;
             LOG.error("{}; stopping this edge", reason);
-            lifecycle.fence(reason);
+            fencing.fence(reason);
             producer.close(Duration.ZERO);
         }
     }

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.shared;
 
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
 import java.time.Duration;
 
@@ -15,7 +15,7 @@ final class SharedDrain {
     private static final Duration QUIET = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final EdgeLifecycle lifecycle;
+    private final Fencing fencing;
     private final EdgeLoop loop;
     private final SubscriptionStore store;
     private final Rerouter rerouter;
@@ -23,8 +23,8 @@ final class SharedDrain {
     /** The last time at which the edge was rerouting or writing interests; -1 at first. Confined to the edge loop. */
     private long busyAt = -1;
 
-    SharedDrain(EdgeLifecycle lifecycle, EdgeLoop loop, SubscriptionStore store, Rerouter rerouter) {
-        this.lifecycle = lifecycle;
+    SharedDrain(Fencing fencing, EdgeLoop loop, SubscriptionStore store, Rerouter rerouter) {
+        this.fencing = fencing;
         this.loop = loop;
         this.store = store;
         this.rerouter = rerouter;
@@ -33,8 +33,7 @@ final class SharedDrain {
     /** Blocks until the drain has ended. Must not be called on the edge loop. */
     void await() {
         // A fenced edge does not drain, because the process that takes over its id reads its deliveries.
-        if (!lifecycle.isFenced()
-                && loop.submit(store.subscriptions()::hasGroups).join()) {
+        if (!fencing.isFenced() && loop.submit(store.subscriptions()::hasGroups).join()) {
             var unused = loop.await(this::isQuiet, TIMEOUT);
         }
     }

@@ -11,6 +11,7 @@ import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.SubscriptionStore;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -64,6 +65,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
      */
     public static SharedSubscriptions start(
             EdgeLifecycle lifecycle,
+            Fencing fencing,
             EdgeLoop loop,
             EdgeMetrics metrics,
             Peers peers,
@@ -76,7 +78,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
         boolean restarted = peers.checkpoint(peers.self().value()).isPresent();
         loop.every(EdgeLoop.TICK, () -> rerouter.tick(loop.now()));
         loop.every(EdgeLoop.TICK, failovers::tick);
-        lifecycle.beforeClose(new SharedDrain(lifecycle, loop, store, rerouter)::await);
+        lifecycle.beforeClose(new SharedDrain(fencing, loop, store, rerouter)::await);
         return new SharedSubscriptions(
                 store.subscriptions(),
                 fanOut,

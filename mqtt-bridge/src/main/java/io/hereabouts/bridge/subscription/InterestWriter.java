@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Writes this edge's interests to the Kafka topic {@code interests}, and withdraws them with tombstones. Failed writes
  * are retried. Confined to the edge loop.
  */
-final class InterestWriter implements Subscriptions.Requests {
+public final class InterestWriter implements Subscriptions.Requests {
 
     private final CompactedTopicWriter writer;
     private final int partitions;
 
-    InterestWriter(EdgeConfig config, EdgeLoop loop, EdgeProducer producer) {
+    public InterestWriter(EdgeConfig config, EdgeLoop loop, EdgeProducer producer) {
         String topic = config.topics().interests();
         this.writer = new CompactedTopicWriter(producer, topic, loop);
         this.partitions = producer.partitionsOf(topic);
@@ -37,7 +37,8 @@ final class InterestWriter implements Subscriptions.Requests {
         put(interest, null, null);
     }
 
-    boolean isFlushed() {
+    /** Returns whether Kafka has acknowledged all requests and withdrawals. */
+    public boolean isFlushed() {
         return writer.unacknowledged() == 0;
     }
 

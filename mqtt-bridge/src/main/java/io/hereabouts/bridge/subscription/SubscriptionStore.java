@@ -5,7 +5,7 @@ import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.EdgeProducers;
+import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.runtime.kafka.StoredInterest;
 import io.hereabouts.schemas.kafka.Generation;
@@ -27,7 +27,7 @@ public final class SubscriptionStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
 
-    private final EdgeLifecycle lifecycle;
+    private final Fencing fencing;
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
@@ -41,17 +41,18 @@ public final class SubscriptionStore {
      */
     public SubscriptionStore(
             EdgeLifecycle lifecycle,
+            Fencing fencing,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
-            EdgeProducers producers,
+            InterestWriter writer,
             Generations generations,
             ClientAttributes sessions) {
-        this.lifecycle = lifecycle;
+        this.fencing = fencing;
         this.config = config;
         this.loop = loop;
         this.metrics = metrics;
-        this.writer = new InterestWriter(config, loop, producers.control());
+        this.writer = writer;
         this.subscriptions = new Subscriptions(
                 config.edge(),
                 writer,
@@ -66,7 +67,6 @@ public final class SubscriptionStore {
         metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", subscriptions.table()::size);
         metrics.sampledGauge(loop, "hereabouts.edge.interests", subscriptions::interestCount);
         metrics.sampledGauge(loop, "hereabouts.edge.interests.waiting", subscriptions::waitingInterests);
-        lifecycle.flushedWhen(this::isFlushed);
     }
 
     public Subscriptions subscriptions() {
@@ -106,7 +106,7 @@ public final class SubscriptionStore {
 
     private void renew(Set<Interest> withdrawn) {
         for (Interest interest : withdrawn) {
-            if (!lifecycle.isFenced() && subscriptions.renew(interest, loop.now())) {
+            if (!fencing.isFenced() && subscriptions.renew(interest, loop.now())) {
                 metrics.reconciled("withdrawn");
                 LOG.warn("Another process withdrew interest {}; requesting it again", interest);
             }

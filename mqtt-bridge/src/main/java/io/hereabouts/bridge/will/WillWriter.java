@@ -3,9 +3,9 @@ package io.hereabouts.bridge.will;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.publish.Publishing;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ public final class WillWriter implements Wills.Publisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(WillWriter.class);
 
-    private final EdgeLifecycle lifecycle;
+    private final Fencing fencing;
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
     private final Publishing publishing;
@@ -37,14 +37,14 @@ public final class WillWriter implements Wills.Publisher {
      * @param authorized tests whether the security file still allows a will at the moment when it is due
      */
     public WillWriter(
-            EdgeLifecycle lifecycle,
+            Fencing fencing,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
             Publishing publishing,
             Predicate<ClientWill> authorized) {
         this.authorized = authorized;
-        this.lifecycle = lifecycle;
+        this.fencing = fencing;
         this.loop = loop;
         this.metrics = metrics;
         this.publishing = publishing;
@@ -87,7 +87,7 @@ public final class WillWriter implements Wills.Publisher {
      * passed to the producer for QoS 2, which never times out.
      */
     private void write(ClientWill will, CompletableFuture<Void> done) {
-        if (lifecycle.isFenced()) {
+        if (fencing.isFenced()) {
             // An edge that has lost its lease or has failed writes nothing. The will stays in the stored session, and
             // the edge that restores that session publishes it.
             return;
