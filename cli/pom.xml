@@ -48,6 +48,7 @@
     <dependency>
       <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-testkit</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

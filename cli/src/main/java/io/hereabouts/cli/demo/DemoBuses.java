@@ -4,14 +4,15 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.demo.town.BusLine;
 import io.hereabouts.cli.demo.town.Town;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.mqtt.UserProperties;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
-import io.hereabouts.testkit.mqtt.MqttPackets;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,7 @@ final class DemoBuses {
     private long seconds;
     private long published;
 
-    DemoBuses(Town town, String host, int port) {
+    DemoBuses(Town town, Mqtt5ClientBuilder edge) {
         this.depot = town.all("site/depot").get(0);
         List<BusLine> lines = town.busLines();
         for (int i = 0; i < lines.size(); i++) {
@@ -70,16 +71,8 @@ final class DemoBuses {
         }
         buses.add(
                 new Bus(buses.size() + 1, lines.get(0), lines.get(0).trip().size() * 3 / 8, REPORTS_BEFORE_BREAKDOWN));
-        this.publisher = Mqtt5Client.builder()
-                .identifier("buses")
-                .serverHost(host)
-                .serverPort(port)
-                .buildAsync();
-        this.subscriber = Mqtt5Client.builder()
-                .identifier(SUBSCRIBER)
-                .serverHost(host)
-                .serverPort(port)
-                .buildAsync();
+        this.publisher = edge.identifier("buses").buildAsync();
+        this.subscriber = edge.identifier(SUBSCRIBER).buildAsync();
     }
 
     /** Subscribes to the depot's events, and starts the buses. They run until {@link #stop}. */
@@ -88,17 +81,16 @@ final class DemoBuses {
         subscriber.connect().join();
         String fence = "ENTITY (" + depot.id().value() + ")";
         subscriber
-                .subscribe(MqttPackets.subscription(
-                        "vehicles/#",
-                        MqttQos.AT_LEAST_ONCE,
-                        NAMES.geofence(),
-                        fence,
-                        NAMES.geofenceId(),
-                        SUBSCRIBER,
-                        NAMES.detect(),
-                        "enter,exit",
-                        NAMES.hysteresis(),
-                        "0"))
+                .subscribeWith()
+                .topicFilter("vehicles/#")
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .userProperties()
+                .add(NAMES.geofence(), fence)
+                .add(NAMES.geofenceId(), SUBSCRIBER)
+                .add(NAMES.detect(), "enter,exit")
+                .add(NAMES.hysteresis(), "0")
+                .applyUserProperties()
+                .send()
                 .join();
         print.accept("subscribed " + SUBSCRIBER + ": buses on vehicles/# that enter or exit " + fence);
         publisher.connect().join();
@@ -119,14 +111,15 @@ final class DemoBuses {
             }
             // A failed publish is ignored. If it causes a missing event, the totals show that.
             publisher
-                    .publish(MqttPackets.message(
-                            "vehicles/" + bus.id,
-                            MqttQos.AT_LEAST_ONCE,
-                            payload(bus.line, report),
-                            NAMES.entity(),
-                            bus.id,
-                            NAMES.location(),
-                            at.toString()))
+                    .publishWith()
+                    .topic("vehicles/" + bus.id)
+                    .qos(MqttQos.AT_LEAST_ONCE)
+                    .payload(payload(bus.line, report).getBytes(StandardCharsets.UTF_8))
+                    .userProperties()
+                    .add(NAMES.entity(), bus.id)
+                    .add(NAMES.location(), at.toString())
+                    .applyUserProperties()
+                    .send()
                     .exceptionally(e -> null)
                     .join();
             published++;
@@ -146,9 +139,11 @@ final class DemoBuses {
     }
 
     private void received(Mqtt5Publish publish, Consumer<String> print) {
-        String event = String.join(", ", MqttPackets.propertyValues(publish, NAMES.detect()));
+        String event = String.join(", ", UserProperties.values(publish.getUserProperties(), NAMES.detect()));
+        String entity = UserProperties.first(publish.getUserProperties(), NAMES.entity())
+                .orElse("");
         for (Bus bus : buses) {
-            if (bus.id.equals(MqttPackets.propertyValue(publish, NAMES.entity()))) {
+            if (bus.id.equals(entity)) {
                 print.accept(String.format("%-12s %-18s %s", SUBSCRIBER, bus.id, event));
                 bus.delivered.add(event);
                 arrivals.release();

@@ -3,87 +3,96 @@ package io.hereabouts.cli.demo;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserPropertiesBuilder;
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.runtime.mqtt.UserProperties;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
-import io.hereabouts.testkit.guarantee.Delivered;
-import io.hereabouts.testkit.guarantee.Guarantees;
-import io.hereabouts.testkit.oracle.Subscribed;
-import java.util.ArrayList;
+import io.hereabouts.world.UnresolvableException;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
-/**
- * An MQTT client of the demo with one subscription. It counts and prints the readings that it receives, and passes them
- * to the checks of the guarantees. Thread-safe.
- */
+/** An MQTT client of the demo that subscribes to the readings, and checks and prints them. Thread-safe. */
 final class DemoSubscriber {
 
-    private final Subscribed subscription;
-    private final @Nullable String descriptorText;
+    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+
+    private final String name;
+    private final Mqtt5UserProperties constraint;
+    private final Predicate<EntityId> matches;
     private final Mqtt5AsyncClient client;
-    private final AtomicLong delivered = new AtomicLong();
+    private final ReadingCheck check = new ReadingCheck();
 
-    DemoSubscriber(Subscribed subscription, @Nullable String descriptorText, String host, int port) {
-        this.subscription = subscription;
-        this.descriptorText = descriptorText;
-        this.client = Mqtt5Client.builder()
-                .identifier(subscription.client())
-                .serverHost(host)
-                .serverPort(port)
-                .buildAsync();
+    private DemoSubscriber(
+            Mqtt5ClientBuilder edge, String name, Mqtt5UserProperties constraint, Predicate<EntityId> matches) {
+        this.name = name;
+        this.constraint = constraint;
+        this.matches = matches;
+        this.client = edge.identifier(name).buildAsync();
     }
 
-    Subscribed subscription() {
-        return subscription;
+    /** Returns a subscriber with only a topic filter, which expects the readings of all detectors. */
+    static DemoSubscriber plain(Mqtt5ClientBuilder edge, String name) {
+        return new DemoSubscriber(edge, name, Mqtt5UserProperties.of(), detector -> true);
     }
 
-    long delivered() {
-        return delivered.get();
+    /** Returns a subscriber that expects the readings of the detectors that the descriptor selects in the world. */
+    static DemoSubscriber neighborhood(Mqtt5ClientBuilder edge, String name, String descriptor, WorldModel world) {
+        Mqtt5UserProperties constraint = Mqtt5UserProperties.builder()
+                .add(NAMES.neighborhood(), DescriptorParser.onOneLine(descriptor))
+                .add(NAMES.neighborhoodId(), name)
+                .build();
+        try {
+            Set<EntityId> members =
+                    Set.copyOf(world.resolve(new DescriptorParser(DescriptorLimits.DEFAULT).parse(descriptor))
+                            .selected());
+            return new DemoSubscriber(edge, name, constraint, members::contains);
+        } catch (InvalidDescriptorException | UnresolvableException | WorldUnavailableException e) {
+            throw new IllegalStateException("Invalid built-in descriptor of the demo: " + name, e);
+        }
+    }
+
+    String name() {
+        return name;
+    }
+
+    ReadingCheck check() {
+        return check;
     }
 
     /** Connects and subscribes; returns when the subscription is active. */
-    void start(Guarantees guarantees, Consumer<String> print) {
-        client.publishes(MqttGlobalPublishFilter.ALL, publish -> received(publish, guarantees, print));
+    void start(Consumer<String> print) {
+        client.publishes(MqttGlobalPublishFilter.ALL, publish -> received(publish, print));
         client.connect().join();
-        Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
-        if (descriptorText != null) {
-            properties = properties
-                    .add(UserPropertyNames.DEFAULT.neighborhood(), DescriptorParser.onOneLine(descriptorText))
-                    .add(UserPropertyNames.DEFAULT.neighborhoodId(), subscription.neighborhoodId());
-        }
-        client.subscribe(Mqtt5Subscribe.builder()
-                        .topicFilter(subscription.topicFilter())
-                        .qos(Objects.requireNonNull(MqttQos.fromCode(subscription.qos())))
-                        .userProperties(properties.build())
-                        .build())
+        client.subscribeWith()
+                .topicFilter("traffic/#")
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .userProperties(constraint)
+                .send()
                 .join();
+    }
+
+    /** Expects a reading that is about to be published, if its detector matches the subscription. */
+    void publishing(EntityId detector, Reading reading) {
+        if (matches.test(detector)) {
+            check.expect(detector.value(), reading);
+        }
     }
 
     void stop() {
         client.disconnect().exceptionally(e -> null).join();
     }
 
-    private void received(Mqtt5Publish publish, Guarantees guarantees, Consumer<String> print) {
-        List<String> ids = new ArrayList<>();
-        String entity = "";
-        for (Mqtt5UserProperty property : publish.getUserProperties().asList()) {
-            String name = property.getName().toString();
-            if (name.equals(UserPropertyNames.DEFAULT.neighborhoodId())) {
-                ids.add(property.getValue().toString());
-            } else if (name.equals(UserPropertyNames.DEFAULT.entity())) {
-                entity = property.getValue().toString();
-            }
-        }
+    private void received(Mqtt5Publish publish, Consumer<String> print) {
         Optional<Reading> own = publish.getTopic().toString().equals(Demo.TOPIC)
                 ? Reading.parse(publish.getPayloadAsBytes())
                 : Optional.empty();
@@ -91,12 +100,11 @@ final class DemoSubscriber {
             // Another client has published this message. Its delivery is correct, but is not part of the demo's counts.
             return;
         }
-        Reading reading = own.get();
-        delivered.incrementAndGet();
-        guarantees.delivered(Delivered.of(
-                reading.id(), subscription.client(), ids, publish.getQos().getCode()));
+        String detector = UserProperties.first(publish.getUserProperties(), NAMES.entity())
+                .orElse("");
+        List<String> ids = UserProperties.values(publish.getUserProperties(), NAMES.neighborhoodId());
+        check.received(detector, own.get());
         print.accept(String.format(
-                "%-12s %-18s %s%s",
-                subscription.client(), entity, reading, ids.isEmpty() ? "" : "  in " + String.join(", ", ids)));
+                "%-12s %-18s %s%s", name, detector, own.get(), ids.isEmpty() ? "" : "  in " + String.join(", ", ids)));
     }
 }

@@ -13,7 +13,6 @@ import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
-import io.hereabouts.testkit.process.FaultProxy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,7 +77,7 @@ public final class FieldDemo {
      */
     public boolean run(Duration duration, CountDownLatch end)
             throws IOException, InvalidSettingsException, InterruptedException {
-        try (FaultProxy radio = FaultProxy.to(HOST, uplinkPort);
+        try (RadioLink radio = new RadioLink(uplinkPort);
                 FieldEdge bus = FieldEdge.launch(config(radio.port()), new SimpleMeterRegistry(), Clock.systemUTC());
                 Started clients = new Started()) {
             print.accept("a field edge on a bus; MQTT on " + HOST + ":" + bus.port());
