@@ -6,8 +6,10 @@ import com.hivemq.client.mqtt.MqttClientSslConfig;
 import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuth;
 import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuthBuilder;
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.field.group.GroupConfig;
 import io.hereabouts.field.overlay.transport.GroupKeys;
 import io.hereabouts.field.overlay.transport.Transport;
+import io.hereabouts.field.uplink.UplinkConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -45,21 +47,10 @@ public record FieldConfig(
         long journalBytes,
         UplinkConfig uplink,
         List<NeighborhoodDescriptor> neighborhoods,
-        Optional<Group> group) {
+        Optional<GroupConfig> group) {
 
     private static final long MIN_JOURNAL_BYTES = 1L << 20;
     private static final int MAX_PORT = 65_535;
-
-    /**
-     * The settings for connecting to an uplink.
-     *
-     * @param addresses URLs with the scheme {@code mqtt} or {@code mqtts}, a host and a port, which are tried in turn;
-     *     empty if the edge has no uplink of its own
-     */
-    public record UplinkConfig(List<URI> addresses, MqttClientSslConfig tls, Optional<Mqtt5SimpleAuth> credentials) {}
-
-    /** The settings of the overlay, which links this edge to the other field edges of its group. */
-    public record Group(StackSettings.OverlayProtocol protocol, Transport.Options transport) {}
 
     /**
      * Validates the settings and builds the configuration. If {@code edge.id} is not set, the id is read from the
@@ -74,7 +65,7 @@ public record FieldConfig(
         EdgeConfig edge = problems.collect(() -> edge(settings, id));
         UplinkConfig uplink = problems.collect(() -> uplink(settings.field()));
         List<NeighborhoodDescriptor> neighborhoods = problems.collect(() -> neighborhoods(settings));
-        Optional<Group> group = problems.collect(() -> group(settings.overlay(), id, keys));
+        Optional<GroupConfig> group = problems.collect(() -> group(settings.overlay(), id, keys));
         long journalBytes = settings.field().journalBytes();
         problems.collect(() -> require(
                 journalBytes >= MIN_JOURNAL_BYTES,
@@ -217,7 +208,7 @@ public record FieldConfig(
         return descriptors;
     }
 
-    private static Optional<Group> group(StackSettings.Overlay overlay, EdgeId id, Optional<GroupKeys> keys) {
+    private static Optional<GroupConfig> group(StackSettings.Overlay overlay, EdgeId id, Optional<GroupKeys> keys) {
         if (overlay.port().isEmpty()) {
             require(
                     overlay.peers().isEmpty() && overlay.keystore().isEmpty() && !overlay.insecure(),
@@ -241,7 +232,7 @@ public record FieldConfig(
                             + "', but overlay.insecure works on loopback only");
             peers.add(InetSocketAddress.createUnresolved(url.getHost(), url.getPort()));
         }
-        return Optional.of(new Group(overlay.protocol(), new Transport.Options(id.value(), port, peers, keys)));
+        return Optional.of(new GroupConfig(overlay.protocol(), new Transport.Options(id.value(), port, peers, keys)));
     }
 
     private static boolean isLoopback(String host) {

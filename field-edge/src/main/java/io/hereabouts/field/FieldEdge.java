@@ -26,6 +26,17 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
+import io.hereabouts.field.group.GroupMember;
+import io.hereabouts.field.group.GroupMetrics;
+import io.hereabouts.field.group.Roaming;
+import io.hereabouts.field.journal.FieldJournal;
+import io.hereabouts.field.journal.JournalSpace;
+import io.hereabouts.field.journal.JournalStore;
+import io.hereabouts.field.journal.JournalThread;
+import io.hereabouts.field.uplink.Demands;
+import io.hereabouts.field.uplink.Gateways;
+import io.hereabouts.field.uplink.StoredMembers;
+import io.hereabouts.field.uplink.Uplink;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.Shares;
@@ -79,7 +90,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
             throws InterruptedException {
         EdgeConfig edgeConfig = config.edge();
         var edgeMetrics = new EdgeMetrics(edgeConfig.edge(), registry);
-        var metrics = new FieldMetrics(registry);
+        var groupMetrics = new GroupMetrics(registry);
         this.config = config;
         this.owned = owned;
         this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + edgeConfig.edge(), clock, fencing::failOnLoop));
@@ -97,7 +108,17 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var demands = new Demands(thread, loop.clock(), config.neighborhoods());
         this.gateways = new Gateways(edgeConfig, loop, journal, store);
         this.uplink = new Uplink(
-                config, edgeConfig, edgeMetrics, thread, store, journal, members, demands, gateways, metrics);
+                config.uplink(),
+                config.directory(),
+                edgeConfig,
+                edgeMetrics,
+                thread,
+                store,
+                journal,
+                members,
+                demands,
+                gateways,
+                registry);
         var table = new ClientAttributes(
                 new ClientLocations(config.edge().edgeSettings().locationMaxAge()));
         var router = new LocalRouter(edgeConfig, loop, edgeMetrics, table, members, demands, gateways::isAnyOnline);
@@ -148,7 +169,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         this.lastStatus = status(Optional.empty());
         this.group = config.group()
                 .map(settings -> new GroupMember(
-                        settings, lifecycle, edgeConfig, loop, thread, store, journal, demands, metrics));
+                        settings, lifecycle, edgeConfig, loop, thread, store, journal, demands, groupMetrics));
         var broker = new Broker(
                 lifecycle,
                 fencing,
@@ -197,7 +218,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     private void start(
             JournalLog log, DeliveryDispatcher dispatcher, RetainedMessages retained, EventLoopBarrier eventLoops) {
-        boolean replicates = group.filter(member -> member.replicates).isPresent();
+        boolean replicates = group.filter(GroupMember::replicates).isPresent();
         thread.inEachCommit(uplink::advance);
         log.feed(dispatcher, retained, space, eventLoops);
         thread.every(EdgeLoop.TICK, () -> {
@@ -254,7 +275,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     private FieldStatus status(Optional<GroupMember> member) {
         Gateways.Contact contact = gateways.lastContact();
-        Path deadLetters = uplink.deadLetters.file;
+        Path deadLetters = uplink.deadLetterFile();
         return new FieldStatus(
                 config.edge().edge().value(),
                 new FieldStatus.UplinkStatus(
@@ -278,7 +299,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                                 .map(each -> each.protocol().name().toLowerCase(Locale.ROOT))
                                 .orElse(""),
                         member.map(GroupMember::peers).orElse(List.of()),
-                        member.map(each -> List.copyOf(each.protocol.links())).orElse(List.of()),
+                        member.map(each -> List.copyOf(each.links())).orElse(List.of()),
                         gateways.others()));
     }
 

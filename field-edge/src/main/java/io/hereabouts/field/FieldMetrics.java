@@ -1,25 +1,11 @@
 package io.hereabouts.field;
 
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
 
-/** The counters and gauges {@code hereabouts.field.*}. Thread-safe. */
+/** The gauges {@code hereabouts.field.*}, which report the {@link FieldStatus}. */
 final class FieldMetrics {
-    final Counter uploaded;
-    final Counter downloaded;
-    final Counter deadLetters;
-    final Counter rejected;
-    final Counter lost;
-
-    FieldMetrics(MeterRegistry registry) {
-        this.uploaded = registry.counter("hereabouts.field.uploaded");
-        this.downloaded = registry.counter("hereabouts.field.downloaded");
-        this.deadLetters = registry.counter("hereabouts.field.dead.letters");
-        this.rejected = registry.counter("hereabouts.field.overlay.rejected");
-        this.lost = registry.counter("hereabouts.field.overlay.lost");
-    }
+    private FieldMetrics() {}
 
     static void gauges(EdgeMetrics metrics, Supplier<FieldStatus> status) {
         metrics.gauge("hereabouts.field.backlog", () -> status.get().journal().backlog());

@@ -1,5 +1,6 @@
 package io.hereabouts.field;
 
+import io.hereabouts.field.journal.JournalDamage;
 import java.util.List;
 
 /**
@@ -45,14 +46,6 @@ public record FieldStatus(
             String full,
             String deadLetters,
             List<JournalDamage> damage) {}
-
-    /**
-     * A damaged journal that the edge has replaced and kept for inspection.
-     *
-     * @param copy the absolute path of the directory with the damaged files
-     * @param report a description of the damage and of how much was recovered
-     */
-    public record JournalDamage(String copy, String report) {}
 
     /**
      * The number of neighborhoods whose members the edge has stored, and how up to date those members are.

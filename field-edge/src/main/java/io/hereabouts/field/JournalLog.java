@@ -5,20 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
-import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EventLoopBarrier;
+import io.hereabouts.field.journal.JournalSpace;
+import io.hereabouts.field.journal.JournalStore;
+import io.hereabouts.field.journal.JournalThread;
+import io.hereabouts.field.journal.ParsedRow;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Delivery;
-import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.avro.RelayedPublication;
-import io.hereabouts.schemas.mqtt.UplinkProtocol;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
-import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -30,8 +28,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Presents the journal as the {@link DeliveryLog} from which sessions read, in place of the Kafka topic of deliveries.
@@ -42,26 +38,15 @@ import org.slf4j.LoggerFactory;
  * unless a member says otherwise.
  */
 final class JournalLog implements DeliveryLog {
-    /** The generation of all deliveries. A field edge has no partition expansion, so the generation never changes. */
-    static final int GENERATION = 1;
-
     static final TopicPartition NAME = new TopicPartition("journal", 0);
-    private static final Logger LOG = LoggerFactory.getLogger(JournalLog.class);
     private static final long BATCH_BYTES = 256L << 10;
-
-    /** A journal row with its decoded publication, ready for delivery. */
-    record Parsed(JournalStore.Row row, RelayedPublication relayed, Message message) {
-        Publication publication() {
-            return message.publication();
-        }
-    }
 
     /**
      * The deliverable publications in a range of the journal.
      *
      * @param next the offset at which the next read begins
      */
-    private record Rows(List<Parsed> parsed, long next) {}
+    private record Rows(List<ParsedRow> parsed, long next) {}
 
     private record Waiter(long offset, CompletableFuture<Void> dispatched) {}
 
@@ -104,24 +89,6 @@ final class JournalLog implements DeliveryLog {
     }
 
     /**
-     * Parses a row for delivery. Returns empty for state, for a duplicate, and for a publication that an earlier
-     * version has stored under wider limits. Thread-safe.
-     */
-    static Optional<Parsed> parse(JournalStore.Row row, UserPropertyNames names) {
-        try {
-            if (row.id().isEmpty()) {
-                return Optional.empty();
-            }
-            RelayedPublication relayed = Framing.decode(row.entry().body(), RelayedPublication.class);
-            Publication publication = UplinkProtocol.unwrap(relayed, row.receivedAt(), names);
-            return Optional.of(new Parsed(row, relayed, Message.of(relayed.getKey(), publication, 0)));
-        } catch (UndecodableException e) {
-            LOG.warn("Not delivering the journal entry at offset {}: {}", row.offset(), e.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    /**
      * Starts to pass the journal's publications to the dispatcher, from the dispatcher's position on and including
      * future ones. One batch is in progress at a time, and it is dispatched only after it has been synced.
      */
@@ -140,7 +107,7 @@ final class JournalLog implements DeliveryLog {
                 } finally {
                     dispatcher.dispatchedUpTo(rows.next);
                     long bytes = rows.parsed.stream()
-                            .mapToLong(each -> each.relayed.getPublication().remaining())
+                            .mapToLong(each -> each.relayed().getPublication().remaining())
                             .sum();
                     var unused = eventLoops
                             .afterBatch(bytes)
@@ -174,10 +141,10 @@ final class JournalLog implements DeliveryLog {
         }
     }
 
-    private void dispatch(Parsed parsed, DeliveryDispatcher dispatcher, RetainedMessages retained) {
-        String recipient = parsed.relayed.getRecipient();
+    private void dispatch(ParsedRow parsed, DeliveryDispatcher dispatcher, RetainedMessages retained) {
+        String recipient = parsed.relayed().getRecipient();
         List<Long> handles = handles(parsed);
-        if (!parsed.row.pin().isEmpty()) {
+        if (!parsed.row().pin().isEmpty()) {
             retained.put(parsed, routed(parsed, handles));
         }
         if (!handles.isEmpty()) {
@@ -191,29 +158,36 @@ final class JournalLog implements DeliveryLog {
         }
     }
 
-    private List<Long> handles(Parsed parsed) {
-        return parsed.relayed.getRetained() || !parsed.relayed.getRecipient().isEmpty()
+    private List<Long> handles(ParsedRow parsed) {
+        return parsed.relayed().getRetained()
+                        || !parsed.relayed().getRecipient().isEmpty()
                 ? List.of()
                 : router.handles(parsed);
     }
 
     /** Builds the delivery that a router would have written for this publication and these handles. Thread-safe. */
-    static Routed routed(Parsed parsed, List<Long> handles) {
+    static Routed routed(ParsedRow parsed, List<Long> handles) {
         Delivery delivery = delivery(parsed, handles);
-        return new Routed(delivery, RecordRef.of(NAME, record(parsed, delivery), parsed.publication()), parsed.message);
+        return new Routed(
+                delivery, RecordRef.of(NAME, record(parsed, delivery), parsed.publication()), parsed.message());
     }
 
-    private static Delivery delivery(Parsed parsed, List<Long> handles) {
+    private static Delivery delivery(ParsedRow parsed, List<Long> handles) {
         ByteBuffer publication = ByteBuffer.wrap(Framing.encode(parsed.publication()));
         return new Delivery(
-                GENERATION, parsed.row.entry().run(), 0L, parsed.row.entry().counter(), handles, publication);
+                ParsedRow.GENERATION,
+                parsed.row().entry().run(),
+                0L,
+                parsed.row().entry().counter(),
+                handles,
+                publication);
     }
 
-    private static ConsumerRecord<byte[], byte[]> record(Parsed parsed, Delivery delivery) {
+    private static ConsumerRecord<byte[], byte[]> record(ParsedRow parsed, Delivery delivery) {
         return record(
-                parsed.row.offset(),
-                parsed.row.receivedAt(),
-                parsed.relayed.getKey().getBytes(UTF_8),
+                parsed.row().offset(),
+                parsed.row().receivedAt(),
+                parsed.relayed().getKey().getBytes(UTF_8),
                 Framing.encode(delivery));
     }
 
@@ -221,7 +195,7 @@ final class JournalLog implements DeliveryLog {
         List<JournalStore.Row> rows = store.read(offset, BATCH_BYTES);
         return new Rows(
                 rows.stream()
-                        .flatMap(row -> parse(row, config.names()).stream())
+                        .flatMap(row -> ParsedRow.of(row, config.names()).stream())
                         .toList(),
                 rows.isEmpty()
                         ? Math.max(offset, store.end())

@@ -8,6 +8,8 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.session.SessionLog;
 import io.hereabouts.bridge.session.SessionStore;
+import io.hereabouts.field.journal.JournalStore;
+import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.runtime.session.StoredSessions;
 import java.util.ArrayDeque;

@@ -8,6 +8,11 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.subscription.Verdict;
+import io.hereabouts.field.journal.JournalThread;
+import io.hereabouts.field.journal.ParsedRow;
+import io.hereabouts.field.uplink.Demand;
+import io.hereabouts.field.uplink.Demands;
+import io.hereabouts.field.uplink.StoredMembers;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -88,7 +93,7 @@ final class LocalRouter implements Subscriptions.Requests {
                 config.edge(),
                 this,
                 sessions,
-                List.of(JournalLog.GENERATION),
+                List.of(ParsedRow.GENERATION),
                 config.tuning().retry().toMillis(),
                 0);
         members.onChange(() -> loop.execute(this::advance));
@@ -191,7 +196,7 @@ final class LocalRouter implements Subscriptions.Requests {
 
     private void answer(long id, ReasonCode code, String reason) {
         requests.remove(id);
-        subscriptions.resolved(id, JournalLog.GENERATION, code, reason, Map.of());
+        subscriptions.resolved(id, ParsedRow.GENERATION, code, reason, Map.of());
     }
 
     /**
@@ -221,7 +226,7 @@ final class LocalRouter implements Subscriptions.Requests {
      * Returns the handles of the interests that match a publication. A handle is the numeric id of a neighborhood, a
      * region or a shared subscription group, as a router would write it into a delivery.
      */
-    List<Long> handles(JournalLog.Parsed parsed) {
+    List<Long> handles(ParsedRow parsed) {
         Set<Long> found = new LinkedHashSet<>();
         handles.forEachMatching(
                 parsed.publication().getTopic(),
@@ -238,7 +243,7 @@ final class LocalRouter implements Subscriptions.Requests {
      * may learn of a new member first. Always true for a region, because the geofences of its subscriptions are tested
      * later.
      */
-    boolean isIn(NeighborhoodId neighborhood, JournalLog.Parsed parsed) {
+    boolean isIn(NeighborhoodId neighborhood, ParsedRow parsed) {
         return !neighborhood.hasMembers()
                 || members.contains(neighborhood, parsed.relayed().getKey())
                 || parsed.relayed().getNeighborhoods().contains(neighborhood.value());

@@ -13,6 +13,8 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.field.journal.FieldJournal;
+import io.hereabouts.field.journal.ParsedRow;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.Comparator;
@@ -32,17 +34,17 @@ final class RetainedMessages implements RetainedSource {
     private static final int SEND_IF_NEW = 1;
 
     private static final class Retained extends RetainedMessage {
-        final JournalLog.Parsed parsed;
+        final ParsedRow parsed;
         final Routed routed;
 
-        Retained(JournalLog.Parsed parsed, Routed routed) {
+        Retained(ParsedRow parsed, Routed routed) {
             this.parsed = parsed;
             this.routed = routed;
         }
 
         @Override
         public SourcePosition position() {
-            return new SourcePosition(JournalLog.GENERATION, 0, routed.ref().offset());
+            return new SourcePosition(ParsedRow.GENERATION, 0, routed.ref().offset());
         }
 
         @Override
@@ -84,13 +86,13 @@ final class RetainedMessages implements RetainedSource {
                 outboxes,
                 loop,
                 subscription -> CompletableFuture.completedFuture(matching(subscription)));
-        journal.forEachRetained(row -> JournalLog.parse(row, config.names())
+        journal.forEachRetained(row -> ParsedRow.of(row, config.names())
                 .ifPresent(
                         parsed -> byKey.put(key(parsed), new Retained(parsed, JournalLog.routed(parsed, List.of())))));
         metrics.sampledGauge(loop, "hereabouts.edge.retained", byKey::size);
     }
 
-    private static RetainedKey key(JournalLog.Parsed parsed) {
+    private static RetainedKey key(ParsedRow parsed) {
         return new RetainedKey(parsed.publication().getTopic(), parsed.relayed().getKey());
     }
 
@@ -98,7 +100,7 @@ final class RetainedMessages implements RetainedSource {
      * Sets a retained message, or clears it if the payload is empty. This may queue copies for subscribers, so the
      * caller must call {@link Outboxes#flush} afterwards.
      */
-    void put(JournalLog.Parsed parsed, Routed routed) {
+    void put(ParsedRow parsed, Routed routed) {
         byKey.remove(key(parsed));
         if (!parsed.publication().getPayload().hasRemaining()) {
             return;

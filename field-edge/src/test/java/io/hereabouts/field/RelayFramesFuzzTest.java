@@ -1,8 +1,8 @@
 package io.hereabouts.field;
 
-import static io.hereabouts.field.RelayedRecords.framed;
-import static io.hereabouts.field.RelayedRecords.publication;
-import static io.hereabouts.field.RelayedRecords.relayed;
+import static io.hereabouts.field.journal.RelayedRecords.framed;
+import static io.hereabouts.field.journal.RelayedRecords.publication;
+import static io.hereabouts.field.journal.RelayedRecords.relayed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.hereabouts.bridge.admin.EdgeClient;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.field.FieldStatus;
+import io.hereabouts.field.journal.JournalDamage;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.net.URI;
@@ -67,7 +68,7 @@ final class FieldDoctor {
                 journal.full().isEmpty()
                         ? check("backlog", true, backlog)
                         : new Check("backlog", Check.State.FAILED, backlog + "; " + journal.full(), 0));
-        for (FieldStatus.JournalDamage damage : journal.damage()) {
+        for (JournalDamage damage : journal.damage()) {
             String advice = "; check the disk, then remove the damaged copy " + damage.copy();
             checks.add(new Check("journal", Check.State.FAILED, damage.report() + advice, 0));
         }

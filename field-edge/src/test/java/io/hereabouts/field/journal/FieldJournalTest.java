@@ -1,0 +1,207 @@
+package io.hereabouts.field.journal;
+
+import static io.hereabouts.field.journal.RelayedRecords.publication;
+import static io.hereabouts.field.journal.RelayedRecords.relayed;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Fencing;
+import io.hereabouts.field.overlay.Entry;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the rules for retaining, deduplicating and trimming publications, on a real journal. */
+class FieldJournalTest {
+    private static final int JOURNAL_BYTES = 1 << 20;
+
+    @TempDir
+    Path directory;
+
+    private final EdgeConfig config = EdgeConfig.builder(
+                    EdgeId.of("bus"), KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
+            .build();
+    private final EdgeLoop loop =
+            new EdgeLoop("edge", Clock.fixed(Instant.ofEpochSecond(100), ZoneOffset.UTC), new Fencing()::failOnLoop);
+    private JournalStore store;
+    private JournalSpace space;
+    private FieldJournal journal;
+
+    @BeforeEach
+    void open() {
+        store = new JournalStore(directory.resolve("journal"));
+        space = new JournalSpace(store, directory, JOURNAL_BYTES);
+        journal =
+                new FieldJournal(store, space, config, loop, new EdgeMetrics(config.edge(), new SimpleMeterRegistry()));
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+        loop.close();
+    }
+
+    private void retain(String key, String payload) {
+        journal.publish(
+                key,
+                publication(payload)
+                        .setPublicationId("id-" + payload)
+                        .setRetain(true)
+                        .build(),
+                false);
+    }
+
+    private void downloadRetained(String key, String payload) throws UndecodableException {
+        journal.receive(relayed(publication(payload).setPublicationId(payload).setRetain(true))
+                .setEpoch(0)
+                .setKey(key)
+                .setRetained(true)
+                .build());
+    }
+
+    private List<String> retained() {
+        List<JournalStore.Row> rows = new ArrayList<>();
+        journal.forEachRetained(rows::add);
+        return payloads(rows);
+    }
+
+    private static List<String> payloads(List<JournalStore.Row> rows) {
+        return rows.stream()
+                .flatMap(row -> ParsedRow.of(row, UserPropertyNames.DEFAULT).stream())
+                .map(parsed -> UTF_8.decode(parsed.publication().getPayload()).toString())
+                .toList();
+    }
+
+    private int peerRun() {
+        return journal.run() ^ 2;
+    }
+
+    @Test
+    void shouldRetainOneMessageWithoutEntityWhoeverPublishesIt() {
+        retain("bus/7", "entity");
+        retain(Keys.ofPublisher("a"), "first");
+        retain(Keys.ofPublisher("b"), "second");
+        assertThat(retained()).containsExactlyInAnyOrder("entity", "second");
+
+        retain(Keys.ofPublisher("c"), "");
+        retain("bus/7", "");
+        assertThat(retained()).isEmpty();
+        assertThat(journal.retainedMemory.used()).isZero();
+    }
+
+    @Test
+    void shouldKeepAndReplaceARetainedMessageOfVersion1() {
+        String key = Keys.withoutEntity("bus/7");
+        byte[] body = Framing.encode(
+                relayed(publication("old").setRetain(true)).setKey(key).build());
+        store.append(
+                new JournalStore.Row(
+                        store.end(), new Entry(journal.run(), 1, "bus/7", 0, body), 0, "id", "rbus/7\0" + key),
+                true);
+        store.sync();
+        store.close();
+        open();
+        assertThat(retained()).containsExactly("old");
+
+        retain(Keys.ofPublisher("a"), "new");
+        assertThat(retained()).containsExactly("new");
+    }
+
+    @Test
+    void shouldPreferItsOwnRetainedMessageUntilThatIsUploaded() throws Exception {
+        retain("bus/7", "own");
+        downloadRetained("bus/7", "stale");
+        assertThat(retained()).containsExactly("own");
+
+        journal.uploaded(journal.run(), 1);
+        downloadRetained("bus/7", "newer");
+        assertThat(retained()).containsExactly("newer");
+    }
+
+    @Test
+    void shouldForgetOnlyDownloadedRetainedMessagesAndAcceptThemAgain() throws Exception {
+        retain("bus/7", "own");
+        downloadRetained("depot", "plan");
+        journal.forgetRetained(topic -> true);
+        assertThat(retained()).containsExactly("own");
+
+        downloadRetained("depot", "plan");
+        assertThat(retained()).containsExactlyInAnyOrder("own", "plan");
+    }
+
+    @Test
+    void shouldDeliverOnceWhatIsResentOrComesOnTwoPaths() throws Exception {
+        Publication resent =
+                publication("resent").setPublicationId("other").setQos(2).build();
+        assertThat(journal.hasPublished(resent.getPublicationId())).isFalse();
+        journal.publish("bus/7", resent, false);
+        assertThat(journal.hasPublished(resent.getPublicationId())).isTrue();
+        journal.publish("bus/7", resent, false);
+        RelayedPublication twice = relayed(publication("twice")).build();
+        journal.receive(twice);
+        journal.append(new Entry(peerRun(), 1, "bus/7", 0, Framing.encode(twice)));
+
+        assertThat(payloads(store.read(0, JOURNAL_BYTES))).containsExactly("resent", "twice");
+        assertThat(journal.versions().get(peerRun())).isOne();
+    }
+
+    @Test
+    void shouldBeginANewRunWhenAGatewayKnowsMoreOfItsRunThanItself() {
+        int run = journal.run();
+        retain("bus/7", "unsent");
+        journal.uploaded(run, 5);
+        assertThat(journal.run()).isNotEqualTo(run);
+        assertThat(store.backlog()).isOne();
+    }
+
+    @Test
+    void shouldSubtractTheWaitingTimeFromTheExpiry() throws Exception {
+        byte[] body =
+                Framing.encode(relayed(publication("x")).setExpiresIn(60_000L).build());
+        Entry sent = journal.outgoing(
+                new JournalStore.Row(0, new Entry(peerRun(), 1, "bus/7", 0, body), loop.now() - 45_000, "id", ""));
+        assertThat(Framing.decode(sent.body(), RelayedPublication.class).getExpiresIn())
+                .isEqualTo(15_000);
+    }
+
+    @Test
+    void shouldTrimNeitherTheBacklogNorARetainedMessage() {
+        retain("bus/7", "kept");
+        for (int i = 0; i < 12; i++) {
+            journal.publish(
+                    "bus/7",
+                    publication("x".repeat(100_000)).setPublicationId("id" + i).build(),
+                    false);
+        }
+        space.dispatched(store.end());
+        space.check();
+        assertThat(space.full()).isPresent();
+        assertThat(store.read(0, 2 * JOURNAL_BYTES)).hasSize(13);
+
+        journal.uploaded(journal.run(), 13);
+        space.check();
+        assertThat(space.full()).isEmpty();
+        assertThat(store.bytes()).isLessThanOrEqualTo(JOURNAL_BYTES);
+        assertThat(retained()).containsExactly("kept");
+    }
+}
