@@ -21,6 +21,7 @@
     <module>tests/testkit</module>
     <module>schemas</module>
     <module>libs/runtime</module>
+    <module>libs/edge-api</module>
     <module>mqtt-bridge</module>
     <module>libs/world</module>
     <module>resolver</module>
@@ -137,6 +138,7 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-world</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-edge-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-resolver</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-tracker</artifactId><version>${project.version}</version></dependency>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-mqtt-bridge</artifactId>
+      <artifactId>hereabouts-edge-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>

@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-runtime</artifactId>
+      <artifactId>hereabouts-edge-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -28,14 +28,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.password4j</groupId>
-      <artifactId>password4j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

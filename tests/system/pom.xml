@@ -31,6 +31,7 @@
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-mqtt-bridge</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-world</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-edge-api</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-schemas</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-model</artifactId></dependency>
 

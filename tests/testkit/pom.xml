@@ -31,6 +31,12 @@
       <artifactId>hivemq-mqtt-client</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- A module whose tests use Tokens must have this dependency itself. -->
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- A module whose tests start Kafka must declare these Kafka dependencies itself. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -1,8 +1,5 @@
 package io.hereabouts.console;
 
-import io.hereabouts.bridge.security.AccessControl;
-import io.hereabouts.bridge.security.Audit;
-import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.ApiDefinition;
 import io.hereabouts.console.http.JsonErrorHandler;
@@ -25,6 +22,9 @@ import io.hereabouts.console.upload.UploadsApi;
 import io.hereabouts.console.world.EntitiesApi;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldChanges;
+import io.hereabouts.edgeapi.security.AccessControl;
+import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.runtime.ops.AddressAdvice;
 import io.hereabouts.runtime.ops.BoundedConnector;
 import io.hereabouts.runtime.ops.BufferingHandler;

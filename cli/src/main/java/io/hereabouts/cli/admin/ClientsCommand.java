@@ -1,9 +1,9 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.admin.Edges;
-import io.hereabouts.bridge.diagnostics.Paging;
-import io.hereabouts.runtime.ops.ClientInfo;
-import io.hereabouts.runtime.ops.SubscriptionInfo;
+import io.hereabouts.edgeapi.admin.ClientInfo;
+import io.hereabouts.edgeapi.admin.Edges;
+import io.hereabouts.edgeapi.admin.Paging;
+import io.hereabouts.edgeapi.admin.SubscriptionInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.bridge.devices.DeviceMessage;
 import io.hereabouts.bridge.devices.DevicesFile;
-import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.edgeapi.admin.RuleReport;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
@@ -78,9 +78,8 @@ public final class DevicesCommand {
         @Override
         public Integer call() throws InputException, InvalidSettingsException {
             TopicName name = InputException.checked("", () -> TopicName.parse(topic));
-            RuleReport report = RuleReport.of(
-                    read(options.load()),
-                    new DeviceMessage(
+            RuleReport report = read(options.load())
+                    .report(new DeviceMessage(
                             name.value(),
                             StandardCharsets.UTF_8.encode(payload),
                             client,

@@ -1,6 +1,5 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.KafkaDiagnosis;
 import io.hereabouts.cli.common.MqttOptions;
@@ -8,6 +7,7 @@ import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.expansion.LeaseHolder;
 import io.hereabouts.cli.launcher.LatestEntity;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.kafka.Durability;
 import io.hereabouts.runtime.kafka.EdgeRegistry;

@@ -1,13 +1,13 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.admin.EdgeClient;
-import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.CredentialOptions;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.edgeapi.admin.EdgeClient;
+import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;

@@ -1,7 +1,7 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.admin.Edges;
 import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;

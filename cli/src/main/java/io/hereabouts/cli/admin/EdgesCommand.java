@@ -1,7 +1,7 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.admin.Edges;
-import io.hereabouts.runtime.ops.EdgeSummary;
+import io.hereabouts.edgeapi.admin.EdgeSummary;
+import io.hereabouts.edgeapi.admin.Edges;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;

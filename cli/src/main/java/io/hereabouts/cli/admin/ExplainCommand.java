@@ -1,10 +1,5 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.admin.Edges;
-import io.hereabouts.bridge.diagnostics.Disclosure;
-import io.hereabouts.bridge.diagnostics.Explanation;
-import io.hereabouts.bridge.diagnostics.Explanation.Path;
-import io.hereabouts.bridge.diagnostics.Step;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
@@ -13,9 +8,14 @@ import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.console.explain.Answer;
 import io.hereabouts.console.explain.Explainer;
+import io.hereabouts.console.explain.Explanation;
 import io.hereabouts.console.explain.Question;
 import io.hereabouts.console.explain.Verdict;
-import io.hereabouts.runtime.ops.ClientInfo;
+import io.hereabouts.edgeapi.admin.ClientInfo;
+import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.Edges;
+import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.admin.SubscriptionChecks;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
@@ -136,7 +136,7 @@ public final class ExplainCommand implements Callable<Integer> {
         if (!details) {
             return lines;
         }
-        for (Path path : answer.subscriptions()) {
+        for (SubscriptionChecks path : answer.subscriptions()) {
             lines.add("");
             lines.add(path.subscription());
             for (Step step : path.steps()) {

@@ -1,8 +1,8 @@
 package io.hereabouts.cli.admin;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.hereabouts.bridge.admin.EdgeClient;
 import io.hereabouts.cli.common.Plural;
+import io.hereabouts.edgeapi.admin.EdgeClient;
 import io.hereabouts.field.FieldStatus;
 import io.hereabouts.field.journal.JournalDamage;
 import io.hereabouts.runtime.ops.HttpStatusException;

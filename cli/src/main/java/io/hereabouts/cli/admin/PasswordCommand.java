@@ -1,8 +1,8 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Terminal;
+import io.hereabouts.edgeapi.security.PasswordHash;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.hereabouts.cli.common;
 
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
-import io.hereabouts.bridge.security.HttpAuthenticator;
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.hereabouts.console.config;
 
-import io.hereabouts.bridge.config.SecuritySettings;
+import io.hereabouts.edgeapi.security.SecuritySettings;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.PemFiles;

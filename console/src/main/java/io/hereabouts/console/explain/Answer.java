@@ -1,8 +1,8 @@
 package io.hereabouts.console.explain;
 
-import io.hereabouts.bridge.devices.RuleReport;
-import io.hereabouts.bridge.diagnostics.Explanation.Path;
-import io.hereabouts.runtime.ops.ClientInfo;
+import io.hereabouts.edgeapi.admin.ClientInfo;
+import io.hereabouts.edgeapi.admin.RuleReport;
+import io.hereabouts.edgeapi.admin.SubscriptionChecks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,4 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param deviceRule the values that the devices file derives from the publication; null if no rule matches
  */
 public record Answer(
-        Verdict verdict, List<Path> subscriptions, @Nullable ClientInfo client, @Nullable RuleReport deviceRule) {}
+        Verdict verdict,
+        List<SubscriptionChecks> subscriptions,
+        @Nullable ClientInfo client,
+        @Nullable RuleReport deviceRule) {}

@@ -1,18 +1,17 @@
 package io.hereabouts.console.explain;
 
-import io.hereabouts.bridge.admin.Edges;
-import io.hereabouts.bridge.devices.RuleReport;
-import io.hereabouts.bridge.diagnostics.Diagnosis;
-import io.hereabouts.bridge.diagnostics.Disclosure;
-import io.hereabouts.bridge.diagnostics.Explanation;
-import io.hereabouts.bridge.diagnostics.Explanation.Path;
-import io.hereabouts.bridge.diagnostics.Step;
-import io.hereabouts.bridge.diagnostics.Step.Check;
-import io.hereabouts.bridge.diagnostics.Step.Result;
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.admin.ClientInfo;
+import io.hereabouts.edgeapi.admin.Diagnosis;
+import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.Edges;
+import io.hereabouts.edgeapi.admin.RuleReport;
+import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.admin.Step.Check;
+import io.hereabouts.edgeapi.admin.Step.Result;
+import io.hereabouts.edgeapi.admin.SubscriptionChecks;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
-import io.hereabouts.runtime.ops.ClientInfo;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
@@ -87,7 +86,7 @@ public final class Explainer {
                 .map(EntityId::of)
                 .orElse(null);
         TopicName topic = question.topic() == null ? null : TopicName.parse(question.topic());
-        Map<Subscription, Path> routes =
+        Map<Subscription, SubscriptionChecks> routes =
                 Explanation.of(stack, question.client(), entity, topic, clock, asker.disclosure());
         WorldReasons reasons = new WorldReasons(
                 world,
@@ -96,8 +95,8 @@ public final class Explainer {
                 entity,
                 edge.map(Diagnosis::location).map(GeofenceCodec::readLocation).orElse(null));
 
-        List<Path> paths = new ArrayList<>();
-        for (Map.Entry<Subscription, Path> route : withEdgeChecks(routes, report, question)) {
+        List<SubscriptionChecks> paths = new ArrayList<>();
+        for (Map.Entry<Subscription, SubscriptionChecks> route : withEdgeChecks(routes, report, question)) {
             List<Step> steps = new ArrayList<>();
             for (Step step : route.getValue().steps()) {
                 steps.add(
@@ -106,7 +105,7 @@ public final class Explainer {
                                         step, route.getKey().constraint().descriptor())
                                 : step);
             }
-            paths.add(new Path(route.getValue().subscription(), steps));
+            paths.add(new SubscriptionChecks(route.getValue().subscription(), steps));
         }
         if (paths.isEmpty()) {
             general.add(withoutSubscriptions(report));
@@ -151,12 +150,12 @@ public final class Explainer {
      * Adds the edge's checks to the checks made in Kafka, for each subscription. Returns the subscriptions sorted so
      * that the first is the closest to delivering the message.
      */
-    private static List<Map.Entry<Subscription, Path>> withEdgeChecks(
-            Map<Subscription, Path> routes, EdgeReport report, Question question) {
+    private static List<Map.Entry<Subscription, SubscriptionChecks>> withEdgeChecks(
+            Map<Subscription, SubscriptionChecks> routes, EdgeReport report, Question question) {
         Map<String, List<Step>> atEdge = new HashMap<>();
         report.diagnosis()
                 .ifPresent(found -> found.checks().forEach(path -> atEdge.put(path.subscription(), path.steps())));
-        List<Map.Entry<Subscription, Path>> all = new ArrayList<>();
+        List<Map.Entry<Subscription, SubscriptionChecks>> all = new ArrayList<>();
         routes.forEach((subscription, route) -> {
             List<Step> steps = new ArrayList<>(route.steps());
             if (!Verdict.missesTopic(route)) {
@@ -172,7 +171,7 @@ public final class Explainer {
                 }
             }
             steps.sort(Comparator.comparing(Step::check));
-            all.add(Map.entry(subscription, new Path(route.subscription(), steps)));
+            all.add(Map.entry(subscription, new SubscriptionChecks(route.subscription(), steps)));
         });
         all.sort(Map.Entry.comparingByValue(Verdict.CLOSEST_FIRST));
         return all;

@@ -1,10 +1,10 @@
 package io.hereabouts.console.explain;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.hereabouts.bridge.diagnostics.Explanation.Path;
-import io.hereabouts.bridge.diagnostics.Step;
-import io.hereabouts.bridge.diagnostics.Step.Check;
-import io.hereabouts.bridge.diagnostics.Step.Result;
+import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.admin.Step.Check;
+import io.hereabouts.edgeapi.admin.Step.Result;
+import io.hereabouts.edgeapi.admin.SubscriptionChecks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,7 +37,8 @@ public record Verdict(Outcome outcome, String reason, List<String> notes) {
     }
 
     /** Orders subscriptions by how close they come to delivering the message. */
-    static final Comparator<Path> CLOSEST_FIRST = Comparator.comparing((Path path) -> outcomeOf(path.steps()))
+    static final Comparator<SubscriptionChecks> CLOSEST_FIRST = Comparator.comparing(
+                    (SubscriptionChecks path) -> outcomeOf(path.steps()))
             .thenComparing(Verdict::missesTopic)
             .thenComparingLong(path -> with(Result.FAILED, path.steps()).count());
 
@@ -56,10 +57,10 @@ public record Verdict(Outcome outcome, String reason, List<String> notes) {
      * @param general the checks that apply to all subscriptions, such as the check of the publisher's ACL
      * @param paths the checks of each subscription, sorted by {@link #CLOSEST_FIRST}
      */
-    static Verdict of(List<Step> general, List<Path> paths) {
+    static Verdict of(List<Step> general, List<SubscriptionChecks> paths) {
         List<Step> steps = new ArrayList<>(general);
         if (!paths.isEmpty()) {
-            Path closest = paths.get(0);
+            SubscriptionChecks closest = paths.get(0);
             if (paths.size() > 1 && missesTopic(closest)) {
                 String text = "none of the client's " + paths.size() + " subscriptions matches the topic name";
                 steps.add(Step.of(Check.TOPIC_FILTER, false, text));
@@ -109,7 +110,7 @@ public record Verdict(Outcome outcome, String reason, List<String> notes) {
         return step.check() == Check.SESSION && step.result() == Result.NOTE;
     }
 
-    static boolean missesTopic(Path path) {
+    static boolean missesTopic(SubscriptionChecks path) {
         return with(Result.FAILED, path.steps()).anyMatch(step -> step.check() == Check.TOPIC_FILTER);
     }
 

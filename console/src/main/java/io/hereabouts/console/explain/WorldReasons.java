@@ -1,8 +1,8 @@
 package io.hereabouts.console.explain;
 
-import io.hereabouts.bridge.diagnostics.Step;
-import io.hereabouts.bridge.diagnostics.Step.Check;
-import io.hereabouts.bridge.diagnostics.Step.Result;
+import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.admin.Step.Check;
+import io.hereabouts.edgeapi.admin.Step.Result;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;

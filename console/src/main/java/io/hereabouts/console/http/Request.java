@@ -14,14 +14,14 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
-import io.hereabouts.bridge.delivery.Message;
-import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
+import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.ops.AnswerBudget;
 import io.hereabouts.runtime.ops.BufferingHandler;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.QueryParameters;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.mqtt.MqttStrings;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -209,7 +209,7 @@ public final class Request {
      */
     public static String mqttString(String name, String text) {
         return parsed(name, () -> {
-            Message.requireText(text);
+            MqttStrings.requireValid(text);
             return text;
         });
     }

@@ -1,7 +1,7 @@
 package io.hereabouts.console.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.hereabouts.bridge.security.Permission;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;

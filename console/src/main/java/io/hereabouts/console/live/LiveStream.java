@@ -1,11 +1,11 @@
 package io.hereabouts.console.live;
 
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Logins;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.map.MarkerPoint;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldIndex;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.ops.BufferingHandler;

@@ -1,13 +1,13 @@
 package io.hereabouts.console.live;
 
-import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
-import io.hereabouts.bridge.security.Permission;
-import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.world.Feature;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldIndex;
+import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
+import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.geofence.Circle;

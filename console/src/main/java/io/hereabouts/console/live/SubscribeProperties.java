@@ -1,8 +1,8 @@
 package io.hereabouts.console.live;
 
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import io.hereabouts.bridge.subscription.ConstraintParser;
 import io.hereabouts.console.http.Request;
+import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.QueryParameters;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;

@@ -1,14 +1,14 @@
 package io.hereabouts.console.ogc;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.ApiDefinition;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.ogc.Documents.Document;
 import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.world.IndexedWorld;
+import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;
 import io.hereabouts.world.WorldUnavailableException;

@@ -1,23 +1,23 @@
 package io.hereabouts.console.operations;
 
-import static io.hereabouts.bridge.security.Permission.ADMINISTER;
+import static io.hereabouts.edgeapi.security.Permission.ADMINISTER;
 import static io.javalin.http.HandlerType.DELETE;
 import static io.javalin.http.HandlerType.GET;
 import static io.javalin.http.HandlerType.POST;
 
-import io.hereabouts.bridge.admin.EdgeClient;
-import io.hereabouts.bridge.admin.Edges;
-import io.hereabouts.bridge.diagnostics.Disclosure;
-import io.hereabouts.bridge.diagnostics.Explanation;
-import io.hereabouts.bridge.diagnostics.Paging;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.explain.Explainer;
+import io.hereabouts.console.explain.Explanation;
 import io.hereabouts.console.explain.Question;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
+import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.EdgeClient;
+import io.hereabouts.edgeapi.admin.EdgeSummary;
+import io.hereabouts.edgeapi.admin.Edges;
+import io.hereabouts.edgeapi.admin.Paging;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.TopicFollower;
-import io.hereabouts.runtime.ops.EdgeSummary;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;
 import io.hereabouts.world.WorldModel;

@@ -1,8 +1,8 @@
 package io.hereabouts.console.operations;
 
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.Routes;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.ops.HttpStatusException;

@@ -2,13 +2,13 @@ package io.hereabouts.console.state;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.world.EntitiesApi;
 import io.hereabouts.console.world.EntitySearch;
 import io.hereabouts.console.world.WorldIndex;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;

@@ -1,9 +1,9 @@
 package io.hereabouts.console.state;
 
-import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.state.Page.Cursor;
+import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;

@@ -1,8 +1,8 @@
 package io.hereabouts.console.tiles;
 
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.javalin.http.HandlerType;
 import java.io.IOException;

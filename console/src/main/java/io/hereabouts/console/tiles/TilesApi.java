@@ -2,12 +2,12 @@ package io.hereabouts.console.tiles;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Gzip;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldIndex;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.ops.Shares;
 import io.hereabouts.world.WorldUnavailableException;

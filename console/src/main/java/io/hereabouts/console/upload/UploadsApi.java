@@ -1,11 +1,11 @@
 package io.hereabouts.console.upload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.world.WorldChanges;
+import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Shares;
 import io.hereabouts.world.ChangeSet;

@@ -1,10 +1,10 @@
 package io.hereabouts.console.world;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.map.Clusters;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;

@@ -1,7 +1,7 @@
 package io.hereabouts.console.world;
 
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.console.http.Request;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.ops.AnswerBudget;

@@ -2,11 +2,11 @@ package io.hereabouts.console.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.diagnostics.Explanation.Path;
-import io.hereabouts.bridge.diagnostics.Step;
-import io.hereabouts.bridge.diagnostics.Step.Check;
-import io.hereabouts.bridge.diagnostics.Step.Result;
 import io.hereabouts.console.explain.Verdict.Outcome;
+import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.admin.Step.Check;
+import io.hereabouts.edgeapi.admin.Step.Result;
+import io.hereabouts.edgeapi.admin.SubscriptionChecks;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,12 +47,12 @@ class VerdictTest {
                 .isEqualTo("none of the client's 2 subscriptions matches the topic name");
     }
 
-    private static Verdict verdict(List<Step> general, Path... paths) {
+    private static Verdict verdict(List<Step> general, SubscriptionChecks... paths) {
         return Verdict.of(
                 general, Stream.of(paths).sorted(Verdict.CLOSEST_FIRST).toList());
     }
 
-    private static Path path(Step... steps) {
-        return new Path("t", List.of(steps));
+    private static SubscriptionChecks path(Step... steps) {
+        return new SubscriptionChecks("t", List.of(steps));
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.password4j.BcryptFunction;
-import io.hereabouts.bridge.security.AccessControl;
-import io.hereabouts.bridge.security.Audit;
-import io.hereabouts.bridge.security.HttpAuthenticator;
 import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.edgeapi.security.AccessControl;
+import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.BoundedConnector;
 import io.hereabouts.runtime.ops.BufferingHandler;

@@ -1,10 +1,10 @@
 package io.hereabouts.field.uplink;
 
-import io.hereabouts.bridge.subscription.SystemTopics;
 import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.schemas.mqtt.SystemTopics;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

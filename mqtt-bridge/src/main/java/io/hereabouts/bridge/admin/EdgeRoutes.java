@@ -1,31 +1,32 @@
 package io.hereabouts.bridge.admin;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.diagnostics.ClientReports;
-import io.hereabouts.bridge.diagnostics.Diagnosis;
-import io.hereabouts.bridge.diagnostics.Disclosure;
-import io.hereabouts.bridge.diagnostics.Paging;
-import io.hereabouts.bridge.diagnostics.Paging.Page;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Futures;
-import io.hereabouts.bridge.security.Audit;
-import io.hereabouts.bridge.security.HttpAuthenticator;
-import io.hereabouts.bridge.security.HttpAuthenticator.Caller;
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientDirectory;
 import io.hereabouts.bridge.session.SessionService;
+import io.hereabouts.edgeapi.admin.ClientInfo;
+import io.hereabouts.edgeapi.admin.Diagnosis;
+import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.EdgeSummary;
+import io.hereabouts.edgeapi.admin.Paging;
+import io.hereabouts.edgeapi.admin.Paging.Page;
+import io.hereabouts.edgeapi.admin.SubscriptionInfo;
+import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.AnswerBudget;
-import io.hereabouts.runtime.ops.ClientInfo;
-import io.hereabouts.runtime.ops.EdgeSummary;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.Route;
 import io.hereabouts.runtime.ops.Shares;
-import io.hereabouts.runtime.ops.SubscriptionInfo;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class EdgeRoutes {
 
     private static final Logger AUDIT = LoggerFactory.getLogger(Audit.LOGGER);
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Set<String> OF_PUBLICATION = Set.of("topic", "entity", "location", "geofence", "payload");
 
@@ -171,7 +173,7 @@ public final class EdgeRoutes {
     }
 
     private static <T> Page<T> bounded(Page<T> page) {
-        return new Page<>(page.total(), AnswerBudget.ofPage(EdgeClient.JSON).take(page.items().stream()));
+        return new Page<>(page.total(), AnswerBudget.ofPage(JSON).take(page.items().stream()));
     }
 
     private Diagnosis client(Caller caller, Map<String, String> query) {

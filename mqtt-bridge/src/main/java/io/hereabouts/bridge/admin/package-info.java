@@ -1,6 +1,6 @@
 /**
- * Administration of edges over HTTP. {@code EdgeRoutes} is the server side on each edge. {@code Edges} is the client
- * side, which the console and the commands use.
+ * The HTTP routes by which an edge is administered: {@link io.hereabouts.bridge.admin.EdgeRoutes}. Their client is
+ * {@link io.hereabouts.edgeapi.admin.Edges}.
  */
 @NullMarked
 package io.hereabouts.bridge.admin;

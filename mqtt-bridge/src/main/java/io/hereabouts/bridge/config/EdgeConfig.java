@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.config;
 
+import io.hereabouts.edgeapi.security.SecuritySettings;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidSettingsException;

@@ -1,13 +1,13 @@
 package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.packet.ConnectPacket;
-import io.hereabouts.bridge.security.AccessControl;
-import io.hereabouts.bridge.security.Acl;
-import io.hereabouts.bridge.security.Admission;
-import io.hereabouts.bridge.security.AuthenticationResult;
-import io.hereabouts.bridge.security.AuthenticationResult.Admitted;
-import io.hereabouts.bridge.security.AuthenticationResult.Denied;
-import io.hereabouts.bridge.security.Credentials;
+import io.hereabouts.edgeapi.security.AccessControl;
+import io.hereabouts.edgeapi.security.Acl;
+import io.hereabouts.edgeapi.security.Admission;
+import io.hereabouts.edgeapi.security.AuthenticationResult;
+import io.hereabouts.edgeapi.security.AuthenticationResult.Admitted;
+import io.hereabouts.edgeapi.security.AuthenticationResult.Denied;
+import io.hereabouts.edgeapi.security.Credentials;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionService;
-import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.security.Audit;
+import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 

@@ -11,7 +11,7 @@ import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.relay.UploadSummary;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.Members;

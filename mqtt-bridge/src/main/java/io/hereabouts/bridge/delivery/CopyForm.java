@@ -2,7 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.Publication;

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.model.entity.Utf16;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
@@ -11,6 +10,7 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.MqttStrings;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -39,17 +39,18 @@ public record Message(
      */
     public static Message of(String key, Publication publication, int hops) throws UndecodableException {
         try {
-            requireText(TopicName.parse(publication.getTopic()).value());
+            MqttStrings.requireValid(TopicName.parse(publication.getTopic()).value());
             if (publication.getResponseTopic() != null) {
-                requireText(TopicName.parse(publication.getResponseTopic()).value());
+                MqttStrings.requireValid(
+                        TopicName.parse(publication.getResponseTopic()).value());
             }
             require(!key.isEmpty(), "no key");
-            requireText(Keys.isEntity(key) ? key : null);
-            requireText(publication.getPublicationId());
-            requireText(publication.getContentType());
+            MqttStrings.requireValid(Keys.isEntity(key) ? key : null);
+            MqttStrings.requireValid(publication.getPublicationId());
+            MqttStrings.requireValid(publication.getContentType());
             for (UserProperty property : publication.getUserProperties()) {
-                requireText(property.getName());
-                requireText(property.getValue());
+                MqttStrings.requireValid(property.getName());
+                MqttStrings.requireValid(property.getValue());
             }
             ByteBuffer correlation = publication.getCorrelationData();
             require(
@@ -71,23 +72,6 @@ public record Message(
             return around.at(Objects.requireNonNull(location));
         }
         return (Area) fence;
-    }
-
-    /**
-     * Checks that MQTT allows the string in a packet (MQTT 5.0 §1.5.4). Accepts null.
-     *
-     * @throws IllegalArgumentException if the string contains a control character or a Unicode noncharacter, or is
-     *     longer than 65,535 bytes
-     */
-    public static void requireText(@Nullable String text) {
-        if (text == null) {
-            return;
-        }
-        for (int i = 0; i < text.length(); i++) {
-            require(!Character.isISOControl(text.charAt(i)), "a control character");
-            require(!Utf16.isNoncharacter(text.codePointAt(i)), "a Unicode noncharacter");
-        }
-        require(text.length() <= MAX_FIELD_BYTES / 3 || PacketSize.utf8(text) <= MAX_FIELD_BYTES, "a long string");
     }
 
     private static void require(boolean holds, String otherwise) {

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;

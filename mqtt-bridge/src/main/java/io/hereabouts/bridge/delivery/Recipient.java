@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.delivery.CopyForm.NamedEvent;
-import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.RetainFlag;

@@ -2,8 +2,8 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.delivery.CopyForm.NamedEvent;
 import io.hereabouts.bridge.event.Detected;
-import io.hereabouts.bridge.subscription.Constraint;
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.RetainFlag;
 import java.util.ArrayList;

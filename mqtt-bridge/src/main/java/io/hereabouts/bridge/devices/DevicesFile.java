@@ -1,9 +1,13 @@
 package io.hereabouts.bridge.devices;
 
-import io.hereabouts.bridge.subscription.ConstraintParser;
+import io.hereabouts.edgeapi.admin.RuleReport;
+import io.hereabouts.edgeapi.subscription.ConstraintParser;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.HashMap;
 import java.util.List;
@@ -91,5 +95,25 @@ public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParse
             }
         }
         return null;
+    }
+
+    /** Reports what the first matching publish rule derives from the message; all null if no rule matches. */
+    public RuleReport report(DeviceMessage message) {
+        PublishRule.Match match = match(message);
+        Map<String, String> missing = new HashMap<>();
+        if (match == null) {
+            return new RuleReport(null, null, null, null, null, missing);
+        }
+        EntityId entity = match.entity(missing::put);
+        ReportedLocation at = match.location(missing::put);
+        return new RuleReport(
+                match.rule(),
+                entity == null ? null : entity.value(),
+                at == null ? null : at.location().toString(),
+                at == null || at.accuracy() == 0 ? null : at.accuracy(),
+                at == null || at.time().isEmpty()
+                        ? null
+                        : Timestamps.format(at.time().getAsLong()),
+                missing);
     }
 }

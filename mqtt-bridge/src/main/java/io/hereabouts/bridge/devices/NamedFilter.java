@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.devices;
 
-import io.hereabouts.bridge.subscription.Constraint;
-import io.hereabouts.bridge.subscription.ConstraintParser;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;

@@ -1,11 +1,13 @@
 package io.hereabouts.bridge.diagnostics;
 
-import io.hereabouts.bridge.diagnostics.Step.Check;
 import io.hereabouts.bridge.runtime.ClientAttributes;
-import io.hereabouts.bridge.security.Acl;
-import io.hereabouts.bridge.security.Admission;
-import io.hereabouts.bridge.security.Permission;
 import io.hereabouts.bridge.security.Security;
+import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.admin.Step.Check;
+import io.hereabouts.edgeapi.security.Acl;
+import io.hereabouts.edgeapi.security.Admission;
+import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;

@@ -3,17 +3,22 @@ package io.hereabouts.bridge.diagnostics;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.DeviceMessage;
 import io.hereabouts.bridge.devices.Devices;
-import io.hereabouts.bridge.devices.RuleReport;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.session.ClientDirectory;
-import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.edgeapi.admin.ClientInfo;
+import io.hereabouts.edgeapi.admin.Diagnosis;
+import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.Paging;
+import io.hereabouts.edgeapi.admin.RuleReport;
+import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.admin.SubscriptionChecks;
+import io.hereabouts.edgeapi.admin.SubscriptionInfo;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.runtime.kafka.EntityPoints;
-import io.hereabouts.runtime.ops.ClientInfo;
-import io.hereabouts.runtime.ops.SubscriptionInfo;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -135,9 +140,8 @@ public final class ClientReports {
         ByteBuffer payload = StandardCharsets.UTF_8.encode(publication.getOrDefault("payload", ""));
         Optional<RuleReport> rule = Optional.ofNullable(publication.get("topic"))
                 .map(TopicName::parse)
-                .map(topic -> RuleReport.of(
-                        devices.current(),
-                        new DeviceMessage(topic.value(), payload, "", "", System.currentTimeMillis())))
+                .map(topic -> devices.current()
+                        .report(new DeviceMessage(topic.value(), payload, "", "", System.currentTimeMillis())))
                 .filter(report -> report.rule() != null);
         Map<String, String> all = new HashMap<>(publication);
         rule.map(RuleReport::entity).ifPresent(entity -> all.putIfAbsent("entity", entity));
@@ -199,12 +203,9 @@ public final class ClientReports {
         return text.isEmpty() ? null : text;
     }
 
-    /**
-     * Checks a publication against each subscription of the client whose topic filter matches. The resulting paths have
-     * the same names as those of {@link Explanation}, so that the caller can combine the two.
-     */
-    private List<Explanation.Path> check(String client, Probe probe, Disclosure disclosure) {
-        List<Explanation.Path> paths = new ArrayList<>();
+    /** Checks a publication against each subscription of the client whose topic filter matches. */
+    private List<SubscriptionChecks> check(String client, Probe probe, Disclosure disclosure) {
+        List<SubscriptionChecks> paths = new ArrayList<>();
         SubscriptionTable table = subscriptions.table();
         EdgeChecks checks = new EdgeChecks(probe, table, outboxes.fanOut(), disclosure);
         for (Served served : served(client)) {
@@ -218,8 +219,7 @@ public final class ClientReports {
                     Optional.ofNullable(table.get(each.key())).map(present -> checks.prepare(present, loop.now())));
             Futures.await(prepared, TIMEOUT, "check a publication")
                     .map(steps -> steps.stream().map(Supplier::get).toList())
-                    .ifPresent(steps ->
-                            paths.add(new Explanation.Path(Explanation.name(each, subscriptions.edge()), steps)));
+                    .ifPresent(steps -> paths.add(SubscriptionChecks.of(each, subscriptions.edge(), steps)));
         }
         return paths;
     }

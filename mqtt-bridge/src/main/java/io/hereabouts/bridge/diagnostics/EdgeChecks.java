@@ -1,13 +1,15 @@
 package io.hereabouts.bridge.diagnostics;
 
 import io.hereabouts.bridge.delivery.FanOut;
-import io.hereabouts.bridge.diagnostics.Step.Check;
-import io.hereabouts.bridge.diagnostics.Step.Result;
 import io.hereabouts.bridge.event.Events;
-import io.hereabouts.bridge.security.Permission;
-import io.hereabouts.bridge.subscription.Constraint;
-import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.admin.Step.Check;
+import io.hereabouts.edgeapi.admin.Step.Result;
+import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;

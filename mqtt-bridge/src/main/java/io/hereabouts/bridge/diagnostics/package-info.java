@@ -1,6 +1,6 @@
 /**
- * Reports on clients, and explains why a client does or does not receive a publication. Start reading at
- * {@code ClientReports} for the checks on an edge, and at {@code Explanation} for the checks that read Kafka.
+ * Reports on clients, and checks whether a client would receive a publication, as far as its edge can tell. Start
+ * reading at {@link io.hereabouts.bridge.diagnostics.ClientReports}.
  */
 @NullMarked
 package io.hereabouts.bridge.diagnostics;

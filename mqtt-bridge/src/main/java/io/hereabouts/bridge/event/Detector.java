@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.event;
 
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.LastFix;

@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.event;
 
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Event;

@@ -32,7 +32,7 @@ import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.bridge.packet.SubscribePacket;
 import io.hereabouts.bridge.packet.UnsubscribePacket;
 import io.hereabouts.bridge.packet.UserProperties;
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.ReasonCode;

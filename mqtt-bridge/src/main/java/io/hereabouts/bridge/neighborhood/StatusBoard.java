@@ -1,11 +1,11 @@
 package io.hereabouts.bridge.neighborhood;
 
-import io.hereabouts.bridge.subscription.Subscription;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.bridge.subscription.SystemTopics;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.mqtt.SystemTopics;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.packet;
 
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.neighborhood.Membership;
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.kafka.RetainedKey;

@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.Watermarks;
-import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.bridge.subscription.SubscriptionCodec;
+import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.schemas.avro.UnsentRetained;
 import io.hereabouts.schemas.kafka.SourcePosition;

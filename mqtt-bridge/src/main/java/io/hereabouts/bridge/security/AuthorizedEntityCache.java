@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * a setting or a grant needs it. The members have their own Kafka consumer, so that new subscriptions never delay a
  * revocation. Thread-safe.
  */
-final class AuthorizedEntityCache implements EntityLookup, AutoCloseable {
+final class AuthorizedEntityCache implements EntitySource, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuthorizedEntityCache.class);
 

@@ -6,9 +6,13 @@ import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
-import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.edgeapi.security.AccessControl;
+import io.hereabouts.edgeapi.security.Acl;
+import io.hereabouts.edgeapi.security.Admission;
+import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -34,7 +38,7 @@ public final class Security {
 
     private final boolean strictEntities;
     private final Optional<AccessControl> access;
-    private final EntityLookup entities;
+    private final EntitySource entities;
     private final Audit audit;
     private final SharedBudget connections;
 
@@ -66,7 +70,7 @@ public final class Security {
             EdgeMetrics metrics,
             Subscriptions subscriptions,
             BiPredicate<NeighborhoodId, EntityId> members) {
-        return new Security(lifecycle, config, loop, metrics, subscriptions, new EntityLookup() {
+        return new Security(lifecycle, config, loop, metrics, subscriptions, new EntitySource() {
             @Override
             public void load(BooleanSupplier needsCategories) {
                 if (needsCategories.getAsBoolean()) {
@@ -94,7 +98,7 @@ public final class Security {
             EdgeLoop loop,
             EdgeMetrics metrics,
             Subscriptions subscriptions,
-            EntityLookup entities) {
+            EntitySource entities) {
         this.strictEntities = config.edgeSettings().strictEntities();
         int maxConnections = config.listeners().maxConnections();
         boolean isLimited = maxConnections > 0 && config.security().isPresent();

@@ -1,6 +1,6 @@
 /**
- * Authenticates and authorizes MQTT clients and HTTP callers by the security file. Start reading at
- * {@link io.hereabouts.bridge.security.Security}.
+ * Applies the grants of the security file on an edge, and loads the data about entities that they need. Start reading
+ * at {@link io.hereabouts.bridge.security.Security}.
  */
 @NullMarked
 package io.hereabouts.bridge.security;

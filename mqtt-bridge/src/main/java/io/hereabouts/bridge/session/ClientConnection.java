@@ -2,8 +2,8 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
-import io.hereabouts.bridge.subscription.Constraint;
 import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.security.Audit;
+import io.hereabouts.edgeapi.security.Audit;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

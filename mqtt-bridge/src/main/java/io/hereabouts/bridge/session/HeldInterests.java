@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.StoredQueue;
 import java.time.InstantSource;

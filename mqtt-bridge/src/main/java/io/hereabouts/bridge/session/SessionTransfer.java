@@ -2,9 +2,9 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.StoredOutbox;
-import io.hereabouts.bridge.subscription.Subscription;
-import io.hereabouts.bridge.subscription.SubscriptionCodec;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.SessionClaim;

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.schemas.mqtt.ReasonCode;

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.devices;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.edgeapi.admin.RuleReport;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -23,9 +24,8 @@ class DevicesFileTest {
     private static final String LOCATED = "publish: [{topic: t, location: {lon: /x, lat: /y, time: /t, accuracy: /a}}]";
 
     private static RuleReport report(String yaml, String topic, String payload) throws InvalidDocumentException {
-        return RuleReport.of(
-                DevicesFile.parse(yaml, DescriptorLimits.DEFAULT),
-                new DeviceMessage(topic, StandardCharsets.UTF_8.encode(payload), "c1", "ann", 0));
+        return DevicesFile.parse(yaml, DescriptorLimits.DEFAULT)
+                .report(new DeviceMessage(topic, StandardCharsets.UTF_8.encode(payload), "c1", "ann", 0));
     }
 
     private static RuleReport example(String topic, String payload) throws Exception {
@@ -217,7 +217,7 @@ class DevicesFileTest {
         DeviceMessage message = new DeviceMessage(
                 "t", StandardCharsets.UTF_8.encode("2024-10-27 02:30:00"), "", "", sent.toEpochMilli() + 5_000);
 
-        assertThat(RuleReport.of(file, message).time()).isEqualTo(sent.toString());
+        assertThat(file.report(message).time()).isEqualTo(sent.toString());
     }
 
     @ParameterizedTest

@@ -3,8 +3,8 @@ package io.hereabouts.bridge.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.subscription.Constraint;
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Detection;

@@ -18,7 +18,7 @@ import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.ScriptedLog;
-import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;

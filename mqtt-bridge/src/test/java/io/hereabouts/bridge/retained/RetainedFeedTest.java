@@ -5,8 +5,8 @@ import static io.hereabouts.bridge.retained.RetainedRecord.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.neighborhood.Membership;
-import io.hereabouts.bridge.subscription.Constraint;
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;

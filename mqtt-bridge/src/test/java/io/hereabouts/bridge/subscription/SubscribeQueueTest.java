@@ -4,6 +4,7 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.plain;
 import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

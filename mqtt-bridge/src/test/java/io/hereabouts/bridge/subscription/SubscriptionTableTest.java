@@ -5,6 +5,7 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

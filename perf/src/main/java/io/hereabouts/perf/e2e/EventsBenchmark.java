@@ -2,8 +2,8 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.subscription.Constraint;
-import io.hereabouts.bridge.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Detection;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.PemFiles;
 import io.hereabouts.testkit.kafka.KafkaSecurity;

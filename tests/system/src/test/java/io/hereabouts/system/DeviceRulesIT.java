@@ -6,8 +6,8 @@ import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;

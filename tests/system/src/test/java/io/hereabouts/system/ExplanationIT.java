@@ -2,9 +2,9 @@ package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.bridge.diagnostics.Disclosure;
-import io.hereabouts.bridge.diagnostics.Explanation;
-import io.hereabouts.bridge.diagnostics.Step;
+import io.hereabouts.console.explain.Explanation;
+import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.Step;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;

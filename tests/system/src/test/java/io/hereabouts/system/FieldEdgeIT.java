@@ -20,7 +20,7 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.security.PasswordHash;
+import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.field.FieldStatus;
 import io.hereabouts.model.entity.EntityId;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;

@@ -5,9 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.diagnostics.Disclosure;
-import io.hereabouts.bridge.diagnostics.Explanation;
-import io.hereabouts.bridge.diagnostics.Step;
+import io.hereabouts.console.explain.Explanation;
+import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.admin.SubscriptionChecks;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.runtime.ops.Started;
@@ -407,7 +408,7 @@ class SharedSubscriptionIT {
     }
 
     private boolean explains(String client, String entity) throws Exception {
-        List<Explanation.Path> paths = List.copyOf(Explanation.of(
+        List<SubscriptionChecks> paths = List.copyOf(Explanation.of(
                         new Explanation.Stack(stack.kafka, stack.topics, Duration.ofSeconds(30)),
                         client,
                         EntityId.of(entity),

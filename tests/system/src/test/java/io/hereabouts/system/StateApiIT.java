@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.hereabouts.bridge.security.HttpAuthenticator;
-import io.hereabouts.bridge.security.PasswordHash;
 import io.hereabouts.cli.admin.StateCommand;
 import io.hereabouts.console.Console;
 import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;

@@ -1,0 +1,62 @@
+package io.hereabouts.edgeapi.admin;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state and the counters of an edge, as the HTTP API returns them. A number is null while it is unknown. The counts
+ * of published, delivered and dropped messages are totals since the edge started.
+ *
+ * @param http the {@code host:port} of the edge's HTTP endpoint
+ * @param state {@code ready}, {@code not ready} or {@code unreachable}
+ * @param reasons the reasons why the edge is not ready
+ * @param lag the number of deliveries in Kafka that the edge has not read yet
+ * @param dropped the number of dropped messages for each reason
+ * @param fieldEdges the field edges that use this edge as their uplink
+ */
+public record EdgeSummary(
+        String id,
+        @Nullable String http,
+        String state,
+        List<String> reasons,
+        @Nullable Long connections,
+        @Nullable Long sessions,
+        @Nullable Long subscriptions,
+        @Nullable Long queued,
+        @Nullable Long published,
+        @Nullable Long delivered,
+        @Nullable Long lag,
+        Map<String, Long> dropped,
+        List<Field> fieldEdges) {
+
+    /**
+     * A field edge that has a session on an ordinary edge, which is its uplink to Kafka.
+     *
+     * @param backlog the number of publications that the field edge has not uploaded yet; null if the field edge has
+     *     not reported that number in the last 30 s
+     */
+    public record Field(String id, String uplink, boolean connected, @Nullable Long backlog) {}
+
+    /**
+     * Returns the summary of an edge whose HTTP endpoint could not be queried. All of its numbers are null.
+     *
+     * @param http the {@code host:port} of the endpoint, or an empty string if the edge has announced no address
+     */
+    public static EdgeSummary unreachable(String id, String http, String reason) {
+        return new EdgeSummary(
+                id,
+                http.isEmpty() ? null : http,
+                "unreachable",
+                List.of(reason),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                Map.of(),
+                List.of());
+    }
+}

@@ -1,0 +1,45 @@
+package io.hereabouts.edgeapi.admin;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A readable report of the values that the devices file derives from a message. A value that is not derived is null.
+ * Immutable.
+ *
+ * @param rule the name of the first rule that matches
+ * @param location the location as WKT
+ * @param accuracy the accuracy in meters
+ * @param time the time in the format of RFC 3339
+ * @param missing for each value that could not be derived, the reason, by the name of that value
+ */
+public record RuleReport(
+        @Nullable String rule,
+        @Nullable String entity,
+        @Nullable String location,
+        @Nullable Float accuracy,
+        @Nullable String time,
+        Map<String, String> missing) {
+
+    public RuleReport {
+        missing = Map.copyOf(missing);
+    }
+
+    /** Formats the report with one line for each value. */
+    public List<String> lines() {
+        List<String> lines =
+                new ArrayList<>(List.of(line("rule", rule), line("entity", entity), line("location", location)));
+        if (location != null) {
+            lines.add(line("accuracy", accuracy == null ? null : accuracy + " m"));
+            lines.add(line("time", time));
+        }
+        return lines;
+    }
+
+    private String line(String name, @Nullable String value) {
+        String none = missing.containsKey(name) ? "none: " + missing.get(name) : "none";
+        return String.format("%-9s %s", name, value == null ? none : value);
+    }
+}

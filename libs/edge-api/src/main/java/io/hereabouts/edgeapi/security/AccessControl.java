@@ -1,0 +1,269 @@
+package io.hereabouts.edgeapi.security;
+
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.settings.WatchedFile;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Authenticates clients and gives them their ACLs, according to the security file. The file is reloaded periodically.
+ * While a changed file is invalid, the previous rules stay in force. Thread-safe.
+ */
+public final class AccessControl implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
+
+    private final SecuritySettings settings;
+    private final WatchedFile<Policy> file;
+    private final AuthenticationExecutor executor = new AuthenticationExecutor();
+    private final LoginRateLimiter failures = new LoginRateLimiter();
+
+    /**
+     * Runs the expiry of tokens and the check of their keys. It has two threads, so that tokens expire on time while
+     * keys are being fetched.
+     */
+    private final ScheduledExecutorService timer =
+            Executors.newScheduledThreadPool(2, DaemonThreads.named("hereabouts-access-timer"));
+
+    private final InstantSource clock;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicLong version = new AtomicLong();
+    private volatile Set<String> tokenKeys = Set.of();
+
+    private AccessControl(
+            SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
+        this.settings = settings;
+        this.clock = clock;
+        this.file = watch(settings.file(), settings.reload(), descriptors, clock, counter);
+        file.onChange(this::notifyListeners);
+        // The token keys are fetched now, because they are needed to authorize the wills of restored sessions.
+        checkTokenKeys();
+        long millis = settings.reload().toMillis();
+        var unused = timer.scheduleWithFixedDelay(this::checkTokenKeys, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private static WatchedFile<Policy> watch(
+            Path file, Duration reload, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
+        Path directory = file.toAbsolutePath().getParent();
+        var format = new SecurityFile(descriptors, new TokenFile(directory == null ? Path.of("/") : directory, clock));
+        return new WatchedFile<>("security.file", file, reload, format, counter);
+    }
+
+    /**
+     * Checks that a security file is valid. Does not fetch the keys of {@code jwks-url}.
+     *
+     * @throws IllegalStateException if the file is unreadable or invalid; the message lists all problems
+     */
+    public static void checkFile(Path file, Duration reload, DescriptorParser descriptors) {
+        watch(file, reload, descriptors, InstantSource.system(), outcome -> {}).close();
+    }
+
+    /** Refreshes the token keys from {@code jwks-url}, and notifies the listeners if the keys have changed. */
+    private void checkTokenKeys() {
+        try {
+            Set<String> before = tokenKeys;
+            tokenKeys = file.content()
+                    .tokens()
+                    .filter(rules -> rules.file().isEmpty())
+                    .map(TokenRules::refreshKeys)
+                    .orElse(Set.of());
+            if (!tokenKeys.equals(before)) {
+                notifyListeners();
+            }
+        } catch (RuntimeException e) {
+            // An exception that escaped would cancel the periodic check.
+            LOG.error("Failed to check the keys of jwks-url", e);
+        }
+    }
+
+    private synchronized void notifyListeners() {
+        version.incrementAndGet();
+        listeners.forEach(Runnable::run);
+    }
+
+    /**
+     * Reads the security file, and begins to check it for changes.
+     *
+     * @param counter receives the outcome of each reload: {@code applied} or {@code refused}
+     * @throws IllegalStateException if the file is invalid; the message lists all problems
+     */
+    public static AccessControl open(
+            SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
+        return new AccessControl(settings, descriptors, clock, counter);
+    }
+
+    /** Returns whether the common name of a client certificate counts as the client's user name. */
+    public boolean userFromCertificate() {
+        return settings.userFromCertificate();
+    }
+
+    /** Returns whether logins from this IP address are currently refused, because too many of them have failed. */
+    public boolean isRateLimited(String address) {
+        return failures.isLimited(address, clock.millis());
+    }
+
+    /**
+     * Checks credentials on another thread, and passes the result to the callback on that thread.
+     *
+     * @param address the client's IP address
+     * @return false if too many checks are pending; {@code callback} is not called then
+     */
+    public boolean check(Credentials credentials, String address, Consumer<AuthenticationResult> callback) {
+        return executor.submit(address, () -> {
+            AuthenticationResult outcome;
+            try {
+                outcome = Authentication.check(file.content(), credentials);
+            } catch (RuntimeException e) {
+                LOG.error("Failed to check the credentials of client {}", Audit.quoted(credentials.client()), e);
+                outcome = new AuthenticationResult.Denied(
+                        "bug", ReasonCode.UNSPECIFIED_ERROR, "internal error", e.toString());
+            }
+            if (outcome instanceof AuthenticationResult.Denied denied
+                    && denied.code() == ReasonCode.BAD_USER_NAME_OR_PASSWORD) {
+                countFailure(address);
+            }
+            callback.accept(outcome);
+        });
+    }
+
+    /**
+     * Returns a number that grows whenever a changed security file or changed token keys take effect. To cache a result
+     * of {@link #aclOfRoles}, read this number first, and discard the result when the number has changed.
+     */
+    public long version() {
+        return version.get();
+    }
+
+    /**
+     * Returns the current ACL of a client that was authenticated earlier. Returns empty if the security file no longer
+     * accepts the client's credentials, or no longer gives it a role.
+     */
+    public Optional<Acl> reauthorize(Admission admission) {
+        return Authentication.authorize(file.content(), admission);
+    }
+
+    /**
+     * Returns whether the user of a session still has the ACL with which the session began. A changed password or token
+     * key does not matter here, because the client can resume its session with new credentials.
+     *
+     * @param aclDigest the {@linkplain Acl#digest digest} that is stored with the session
+     */
+    public boolean hasSameAcl(Admission admission, String aclDigest) {
+        return aclOfRoles(admission)
+                .filter(acl -> acl.digest(admission.user()).equals(aclDigest))
+                .isPresent();
+    }
+
+    /**
+     * Returns the ACL that results from the current roles of a session's user; empty if the user has been removed.
+     * Unlike {@link #reauthorize}, this method does not check whether the password or the token key is still valid.
+     */
+    public Optional<Acl> aclOfRoles(Admission admission) {
+        Policy policy = file.content();
+        return policy.roleNames(admission).map(roles -> policy.acl(admission.identity(), roles));
+    }
+
+    /**
+     * Returns whether a client may use the share name of a subscription. If any grant reserves that share name, the
+     * client needs such a grant for the subscription's topic filter. Reservations are not part of the {@link Acl}, so
+     * that adding a reservation does not end the sessions of the group's legitimate members.
+     */
+    public boolean mayJoinGroup(Admission admission, Subscription subscription) {
+        return !subscription.isShared()
+                || file.content().mayJoinGroup(admission, subscription.baseShareName(), subscription.topicFilter());
+    }
+
+    /**
+     * Returns whether a client may learn the size and the members of a neighborhood, and why it cannot be resolved. The
+     * client needs the permission {@code read-world}, or a subscribe grant that names the neighborhood. Otherwise a
+     * client could find out where entities are, by defining neighborhoods and looking at their sizes.
+     */
+    public boolean mayInspect(Admission admission, NeighborhoodId neighborhood) {
+        return file.content().mayInspect(admission, neighborhood);
+    }
+
+    /**
+     * Returns whether a client may use the stage filters in a constraint's neighborhood; true if there are none. The
+     * client must be allowed to {@linkplain #mayInspect inspect} the neighborhood, because the messages that pass a
+     * stage filter reveal the properties of their entities. This rule is not part of the {@link Acl}, so that granting
+     * {@code read-world} ends no session.
+     */
+    public boolean mayUseStageFilters(Admission admission, Constraint constraint) {
+        return !NeighborhoodDescriptor.hasFilter(constraint.descriptor())
+                || mayInspect(admission, constraint.described());
+    }
+
+    List<Role> roles(Admission admission) {
+        return Authentication.definedRoles(file.content(), admission);
+    }
+
+    boolean acceptsTokens() {
+        return file.content().tokens().isPresent();
+    }
+
+    /** Checks a token on the calling thread, so that the check does not queue behind slow password checks. */
+    AuthenticationResult checkNow(Credentials token) {
+        return Authentication.check(file.content(), token);
+    }
+
+    long millis() {
+        return clock.millis();
+    }
+
+    void countFailure(String address) {
+        failures.failed(address, clock.millis());
+    }
+
+    /** Returns whether a client id is reserved for its user while the session lasts ({@code takeover: same-user}). */
+    public boolean isSameUserOnly() {
+        return file.content().sameUser();
+    }
+
+    /** Returns the neighborhoods that are named in publish grants. */
+    public Set<NeighborhoodDescriptor> authorizedNeighborhoods() {
+        return file.content().neighborhoods();
+    }
+
+    /** Returns whether any publish grant depends on the categories of entities. */
+    public boolean usesCategories() {
+        return file.content().usesCategories();
+    }
+
+    /** Adds a listener that is called after a changed security file or changed token keys have taken effect. */
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** Schedules a task for the given time. The task runs at once if that time has passed. */
+    public ScheduledFuture<?> at(Instant when, Runnable task) {
+        long millis = Math.max(0, Duration.between(clock.instant(), when).toMillis());
+        return timer.schedule(task, millis, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void close() {
+        file.close();
+        timer.shutdownNow();
+        executor.close();
+    }
+}

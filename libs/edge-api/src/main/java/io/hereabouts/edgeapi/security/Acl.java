@@ -1,0 +1,197 @@
+package io.hereabouts.edgeapi.security;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.text.Sha256;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.mqtt.SystemTopics;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The access control list of one client. An action is allowed only if one of the grants covers it. Immutable; two ACLs
+ * are equal if their grants are equal.
+ */
+public final class Acl {
+
+    record Publish(List<TopicFilter> topics, PublishScope about) {
+        Publish {
+            topics = List.copyOf(topics);
+        }
+
+        private String canonical() {
+            return Canonical.text("publish", Stream.of(text(topics), about.canonical()));
+        }
+    }
+
+    /**
+     * A grant to subscribe to topic filters within a scope of neighborhoods.
+     *
+     * @param geofences whether subscriptions may have a geofence. This needs its own permission, because a small
+     *     geofence reveals where a publisher is.
+     */
+    record Subscribe(List<TopicFilter> topics, SubscribeScope within, boolean geofences) {
+        Subscribe {
+            topics = List.copyOf(topics);
+        }
+
+        /**
+         * Returns whether the requested neighborhood has a moving stage, and this grant does not name that
+         * neighborhood. The client has then chosen the area itself, which reveals as much about publishers as a
+         * geofence does.
+         */
+        private boolean hasClientChosenMovingStage(Optional<NeighborhoodDescriptor> requested) {
+            return requested.flatMap(NeighborhoodDescriptor::movingStage).isPresent()
+                    && !(within instanceof SubscribeScope.Some some
+                            && some.neighborhoods()
+                                    .contains(requested.orElseThrow().id()));
+        }
+
+        private String canonical() {
+            return Canonical.text(
+                    geofences ? "subscribe with geofences" : "subscribe", Stream.of(text(topics), within.canonical()));
+        }
+    }
+
+    private final List<Publish> publishing;
+    private final List<Subscribe> subscribing;
+    private final Optional<Location> pinned;
+    private final boolean relays;
+
+    Acl(List<Publish> publishing, List<Subscribe> subscribing, Optional<Location> pinned, boolean relays) {
+        this.relays = relays;
+        this.pinned = pinned;
+        this.publishing = List.copyOf(publishing);
+        this.subscribing = List.copyOf(subscribing);
+    }
+
+    /**
+     * Returns whether any publish grant matches this topic name, whatever the entity is. This cheap check runs before
+     * the message is parsed.
+     */
+    public boolean hasPublishGrantOn(String topic) {
+        return publishing.stream().anyMatch(grant -> grant.topics().stream().anyMatch(filter -> filter.matches(topic)));
+    }
+
+    /**
+     * Returns whether the client may publish a message.
+     *
+     * @param topic a valid topic name, as subscribers will see it
+     * @param entity the entity that the publication is about, if any
+     */
+    public boolean mayPublish(String topic, Optional<EntityId> entity, EntityLookup lookup) {
+        for (Publish grant : publishing) {
+            if (grant.topics().stream().anyMatch(filter -> filter.matches(topic))
+                    && grant.about().covers(entity, lookup)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether the client may make a subscription.
+     *
+     * @param topicFilter the topic filter without {@code $share/group/}
+     * @param neighborhood empty if the subscription has no neighborhood
+     * @param geofence whether the subscription has a geofence
+     */
+    public boolean maySubscribe(
+            TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence) {
+        return subscribeGrants(topicFilter, geofence)
+                .anyMatch(grant -> grant.within().covers(neighborhood)
+                        && (grant.geofences() || !grant.hasClientChosenMovingStage(neighborhood)));
+    }
+
+    /** Returns whether the client may subscribe to this topic name without a neighborhood. */
+    public boolean mayReadTopic(String topic) {
+        return subscribing.stream()
+                .anyMatch(grant -> grant.within().covers(Optional.empty())
+                        && grant.topics().stream().anyMatch(filter -> filter.matches(topic)));
+    }
+
+    /**
+     * Returns whether any subscribe grant covers this topic filter, whatever the neighborhood is. This cheap check runs
+     * before the user properties of a SUBSCRIBE are parsed.
+     *
+     * @param geofence whether the subscription has a geofence
+     */
+    public boolean hasSubscribeGrantOn(TopicFilter topicFilter, boolean geofence) {
+        return subscribeGrants(topicFilter, geofence).findAny().isPresent();
+    }
+
+    private Stream<Subscribe> subscribeGrants(TopicFilter topicFilter, boolean geofence) {
+        boolean membersOnly = relays && topicFilter.equals(SystemTopics.ACCESS);
+        return subscribing.stream()
+                .filter(grant -> grant.geofences() || !geofence)
+                .filter(grant -> membersOnly
+                        || grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)));
+    }
+
+    /**
+     * Returns whether the client's events may depend on fixes (position reports) outside the area of the neighborhood's
+     * moving stage. True if there is no moving stage. Otherwise the client needs a grant that lets it choose any area,
+     * because a grant that names the neighborhood covers only fixes inside that area.
+     */
+    public boolean mayTestFixesOutside(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood) {
+        return neighborhood.flatMap(NeighborhoodDescriptor::movingStage).isEmpty()
+                || subscribing.stream()
+                        .anyMatch(grant -> grant.geofences()
+                                && grant.hasClientChosenMovingStage(neighborhood)
+                                && grant.within().covers(neighborhood)
+                                && grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)));
+    }
+
+    /**
+     * Returns a SHA-256 digest of the user and this ACL, in hex digits. The digest is stable across restarts, and does
+     * not depend on the order of grants in the security file or on the names of roles.
+     *
+     * @param user empty for an anonymous client
+     */
+    public String digest(Optional<String> user) {
+        String text = Canonical.text(
+                "session",
+                Stream.of(
+                        Canonical.text(
+                                "user"
+                                        + pinned.map(location -> " at " + location)
+                                                .orElse(""),
+                                user.stream()),
+                        Canonical.text("publishing", publishing.stream().map(Publish::canonical)),
+                        Canonical.text("subscribing", subscribing.stream().map(Subscribe::canonical))));
+        return Sha256.hex(text);
+    }
+
+    /** Returns whether the client may connect as a field edge. */
+    public boolean relays() {
+        return relays;
+    }
+
+    /**
+     * Returns the fixed location that the security file sets for the client, if any. A client with a fixed location may
+     * not report another one.
+     */
+    public Optional<Location> pinned() {
+        return pinned;
+    }
+
+    private static String text(List<TopicFilter> topics) {
+        return Canonical.text("topics", topics.stream().map(TopicFilter::value));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Acl that
+                && publishing.equals(that.publishing)
+                && subscribing.equals(that.subscribing)
+                && pinned.equals(that.pinned)
+                && relays == that.relays;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * publishing.hashCode() + subscribing.hashCode();
+    }
+}

@@ -1,0 +1,45 @@
+package io.hereabouts.edgeapi.security;
+
+import io.hereabouts.model.text.Template;
+import java.util.Optional;
+
+/**
+ * Fills in the variables of a grant, <code>${clientid}</code> and <code>${username}</code>. A value could widen the
+ * grant if it is empty, begins with {@code $}, or contains a wildcard or a slash. Such a value is rejected, and the
+ * topic filter or entity pattern then grants nothing to that client. Stateless.
+ */
+final class GrantVariables {
+
+    private GrantVariables() {}
+
+    /**
+     * Parses a topic filter or an entity pattern that may contain variables.
+     *
+     * @throws IllegalArgumentException if the text names an unknown variable
+     */
+    static Template parse(String text) {
+        Template template = Template.parseDollar(text);
+        for (String name : template.variables()) {
+            if (!name.equals("clientid") && !name.equals("username")) {
+                throw new IllegalArgumentException("has ${" + name + "}, expected ${clientid} or ${username}");
+            }
+        }
+        return template;
+    }
+
+    /** Fills in the values of a client. Returns empty if a value is missing or would widen the grant. */
+    static Optional<String> fill(Template template, Identity identity) {
+        return template.tryFill(name -> {
+            String value = name.equals("clientid")
+                    ? identity.client()
+                    : identity.user().orElse("");
+            return isSafeValue(value) ? value : null;
+        });
+    }
+
+    private static boolean isSafeValue(String value) {
+        return !value.isEmpty()
+                && value.charAt(0) != '$'
+                && value.chars().noneMatch(c -> c == '+' || c == '#' || c == '/' || c == 0);
+    }
+}

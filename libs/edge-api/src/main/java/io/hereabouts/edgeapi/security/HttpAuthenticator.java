@@ -1,0 +1,284 @@
+package io.hereabouts.edgeapi.security;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hereabouts.edgeapi.security.AuthenticationResult.Admitted;
+import io.hereabouts.edgeapi.security.AuthenticationResult.Denied;
+import io.hereabouts.model.text.Sha256;
+import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.ops.Shares;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates HTTP requests by the current security file, with the same users, tokens and rate limit as MQTT logins.
+ * Hashing a password is slow, so each password is hashed only once. It is then recognized by a salted digest, until the
+ * user's password changes in the file.
+ *
+ * <p>Credentials that have been verified stay usable while their IP address is rate-limited, because all users behind a
+ * proxy have the same address. A separate rate limit for each user then keeps that address from guessing a verified
+ * password. Thread-safe.
+ */
+public final class HttpAuthenticator {
+
+    private static final int MAX_VERIFIED = 10_000;
+    private static final int TIMEOUT_SECONDS = 5;
+
+    /**
+     * The sender of an HTTP request, and its permissions.
+     *
+     * @param user empty if anonymous
+     * @param subscribes whether one of the caller's roles has a grant to subscribe
+     * @param publishes whether one of the caller's roles has a grant to publish
+     */
+    public record Caller(Optional<String> user, Set<Permission> permissions, boolean subscribes, boolean publishes) {
+
+        public Caller {
+            permissions = Set.copyOf(permissions);
+        }
+
+        public boolean may(Permission permission) {
+            return permissions.contains(permission);
+        }
+
+        /**
+         * Checks that the caller has a permission.
+         *
+         * @throws HttpStatusException if the caller lacks it: 401 for an anonymous caller, otherwise 403
+         */
+        public void require(Permission permission) {
+            require(may(permission), "the permission " + permission);
+        }
+
+        /**
+         * Rejects the request unless {@code granted} is true.
+         *
+         * @param needed describes the required right in the error message, such as "a grant to publish"
+         * @throws HttpStatusException if {@code granted} is false: 401 for an anonymous caller, otherwise 403
+         */
+        public void require(boolean granted, String needed) {
+            if (!granted) {
+                throw user.isPresent()
+                        ? new HttpStatusException(403, "user '" + user.get() + "' lacks " + needed)
+                        : new HttpStatusException(401, "credentials with " + needed + " are needed");
+            }
+        }
+
+        /**
+         * Returns the name under which {@link Shares} counts the caller's concurrent requests. All anonymous callers
+         * have the empty name, and so count as one user.
+         */
+        public String owner() {
+            return user.orElse("");
+        }
+    }
+
+    private record Verified(String digest, Admission admission) {}
+
+    private final Optional<AccessControl> access;
+    private final Audit audit;
+    private final String salt = UUID.randomUUID().toString();
+    private final Cache<String, Verified> passwordsByUser =
+            Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
+    private final Cache<String, Boolean> tokenDigests =
+            Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
+    private final LoginRateLimiter guessesByUser = new LoginRateLimiter();
+
+    /** Limits how many threads of the HTTP server wait for a check of credentials, with a share for each IP address. */
+    private final Shares checks = new Shares("logins", 64, Duration.ZERO);
+
+    /** @param access empty without a security file, in which case every caller may do everything */
+    public HttpAuthenticator(Optional<AccessControl> access, Audit audit) {
+        this.access = access;
+        this.audit = audit;
+    }
+
+    /** Returns whether there is a security file. */
+    public boolean isSecured() {
+        return access.isPresent();
+    }
+
+    /** Builds an HTTP Basic {@code Authorization} header. If the password is a token, the user name may be empty. */
+    public static String basic(String user, String password) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Parses an {@code Authorization} header. A null header gives the credentials of an anonymous client.
+     *
+     * @throws HttpStatusException 401 if the scheme is neither {@code Basic} nor {@code Bearer}
+     */
+    public static Credentials credentials(@Nullable String authorization) {
+        if (authorization == null) {
+            return new Credentials("", Optional.empty(), Optional.empty(), Optional.empty());
+        }
+        String[] header = authorization.strip().split(" +", 2);
+        String pair = header.length < 2
+                ? ""
+                : switch (header[0].toLowerCase(Locale.ROOT)) {
+                    case "basic" -> decode(header[1]);
+                    case "bearer" -> ":" + header[1];
+                    default -> "";
+                };
+        int colon = pair.indexOf(':');
+        if (colon < 0) {
+            throw new HttpStatusException(
+                    401, "Authorization: expected Basic with user:password, or Bearer with a token");
+        }
+        return new Credentials(
+                "",
+                Optional.empty(),
+                Optional.of(pair.substring(0, colon)).filter(user -> !user.isEmpty()),
+                Optional.of(pair.substring(colon + 1).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /**
+     * Authenticates a request. Blocks for up to 5 s if the password has not been verified before, and must be hashed.
+     *
+     * @param authorization the {@code Authorization} header; null for an anonymous caller, who gets the roles that the
+     *     security file lists under {@code anonymous}
+     * @param address the IP address that the request comes from
+     * @throws HttpStatusException 401 for wrong credentials, 403 without a role, 429 after too many failed logins from
+     *     the address, 503 if the credentials cannot be checked now
+     */
+    public Caller authenticate(@Nullable String authorization, String address) {
+        return authenticate(authorization, address, /* mayBeGuess= */ true);
+    }
+
+    private Caller authenticate(@Nullable String authorization, String address, boolean mayBeGuess) {
+        if (access.isEmpty()) {
+            return new Caller(Optional.empty(), Set.of(Permission.values()), true, true);
+        }
+        AccessControl file = access.get();
+        if (authorization == null) {
+            return caller(
+                    file,
+                    new Admission(
+                            new Identity("", Optional.empty()), new Admission.Anonymous(), Set.of(), Optional.empty()));
+        }
+        Credentials credentials = credentials(authorization);
+        String digest = digest(credentials);
+        if (file.acceptsTokens() && isVerifiedToken(digest)) {
+            // A token cannot be guessed, so no rate limit applies. It is still checked again, because it may have
+            // expired or the issuer may have removed its key.
+            return caller(file, admission(file.checkNow(credentials), credentials, address));
+        }
+        boolean isLimited = mayBeGuess && file.isRateLimited(address);
+        Optional<Admission> known = verifiedPassword(credentials.user().orElse(""), digest, isLimited, file.millis())
+                .filter(admission -> file.reauthorize(admission).isPresent());
+        if (known.isPresent()) {
+            return caller(file, known.get());
+        }
+        if (isLimited) {
+            throw new HttpStatusException(429, "too many failed logins from this address, try again later");
+        }
+        return caller(file, admission(check(file, credentials, address), credentials, address));
+    }
+
+    /**
+     * Authenticates credentials that the server has kept since a successful login. This works like
+     * {@link #authenticate(String, String)}, but without the rate limit, because such credentials cannot be a guess.
+     */
+    public Caller reauthenticate(String authorization, String address) {
+        return authenticate(authorization, address, /* mayBeGuess= */ false);
+    }
+
+    private static Caller caller(AccessControl file, Admission admission) {
+        List<Role> roles = file.roles(admission);
+        return new Caller(
+                admission.user(),
+                roles.stream().flatMap(role -> role.permissions().stream()).collect(Collectors.toSet()),
+                roles.stream().anyMatch(role -> !role.subscribe().isEmpty()),
+                roles.stream().anyMatch(role -> !role.publish().isEmpty()));
+    }
+
+    private boolean isVerifiedToken(String digest) {
+        return tokenDigests.getIfPresent(digest) != null;
+    }
+
+    private synchronized Optional<Admission> verifiedPassword(
+            String user, String digest, boolean isAddressLimited, long now) {
+        Verified verified = passwordsByUser.getIfPresent(user);
+        if (verified == null || (isAddressLimited && guessesByUser.isLimited(user, now))) {
+            return Optional.empty();
+        }
+        if (verified.digest().equals(digest)) {
+            return Optional.of(verified.admission());
+        }
+        if (isAddressLimited) {
+            guessesByUser.failed(user, now);
+        }
+        return Optional.empty();
+    }
+
+    private void remember(String digest, Admission admission) {
+        if (admission.proof() instanceof Admission.ByPassword) {
+            passwordsByUser.put(admission.user().orElseThrow(), new Verified(digest, admission));
+        } else if (admission.proof() instanceof Admission.ByToken) {
+            tokenDigests.put(digest, true);
+        }
+    }
+
+    private AuthenticationResult check(AccessControl file, Credentials credentials, String address) {
+        var busy = new Denied("busy", ReasonCode.SERVER_UNAVAILABLE, "too many logins, try again later", "");
+        var outcome = new CompletableFuture<AuthenticationResult>();
+        Consumer<AuthenticationResult> checked = answer -> {
+            // A result is cached even if it arrives after the timeout, so that the next request succeeds. Otherwise an
+            // operator could never log in to an overloaded machine.
+            if (answer instanceof Admitted admitted) {
+                remember(digest(credentials), admitted.admission());
+            }
+            outcome.complete(answer);
+        };
+        try {
+            return checks.call(address, () -> {
+                if (!file.check(credentials, address, checked)) {
+                    throw new HttpStatusException(503, busy.text());
+                }
+                return outcome.completeOnTimeout(busy, TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join();
+            });
+        } catch (HttpStatusException notChecked) {
+            // The request counts as a failed guess, because its password has already been compared with the cached
+            // password of the user.
+            file.countFailure(address);
+            return busy;
+        }
+    }
+
+    private Admission admission(AuthenticationResult result, Credentials credentials, String address) {
+        if (result instanceof Denied denied) {
+            audit.denied("http", "", credentials.user().orElse(""), address, denied.reason(), denied.detail());
+            throw switch (denied.code()) {
+                case BAD_USER_NAME_OR_PASSWORD -> new HttpStatusException(401, "wrong user name, password or token");
+                case NOT_AUTHORIZED -> new HttpStatusException(403, "the user has no role");
+                default -> new HttpStatusException(503, denied.text());
+            };
+        }
+        return ((Admitted) result).admission();
+    }
+
+    private static String decode(String base64) {
+        try {
+            return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(401, "Authorization: expected Base64 after Basic");
+        }
+    }
+
+    private String digest(Credentials credentials) {
+        return Sha256.hex(salt + new String(credentials.password().orElseThrow(), StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,178 @@
+package io.hereabouts.edgeapi.security;
+
+import io.hereabouts.edgeapi.security.Policy.User;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.text.Template;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.runtime.settings.WatchedFile;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Parses the security file, which is YAML or JSON. All problems are reported together. Immutable. */
+final class SecurityFile implements WatchedFile.Format<Policy> {
+
+    private final DescriptorParser descriptors;
+    private final TokenFile tokens;
+
+    SecurityFile(DescriptorParser descriptors, TokenFile tokens) {
+        this.descriptors = descriptors;
+        this.tokens = tokens;
+    }
+
+    @Override
+    public Optional<Path> included(Policy policy) {
+        return policy.tokens().flatMap(TokenRules::file);
+    }
+
+    @Override
+    public Policy parse(String text) throws InvalidDocumentException {
+        return StrictObject.readYaml(text, "'users' and 'roles'", this::policy);
+    }
+
+    private Policy policy(StrictObject file) {
+        Map<String, NeighborhoodDescriptor> named = new LinkedHashMap<>();
+        file.objectsByName("neighborhoods").forEach((name, written) -> {
+            try {
+                named.put(name, descriptors.parse(written.json()));
+            } catch (InvalidDescriptorException e) {
+                written.problem("", String.valueOf(e.getMessage()));
+            }
+        });
+        Map<String, Role> roles = new LinkedHashMap<>();
+
+        file.objectsByName("roles").forEach((name, written) -> roles.put(name, role(written, named)));
+        Map<String, User> users = new LinkedHashMap<>();
+        file.objectsByName("users").forEach((name, written) -> users.put(name, user(written, roles.keySet())));
+        Optional<Set<String>> certificates =
+                file.object("certificates").map(written -> onlyRoles(written, roles.keySet()));
+        Optional<Set<String>> anonymous = file.object("anonymous").map(written -> onlyRoles(written, roles.keySet()));
+        String takeover = file.text("takeover").orElse("same-user");
+        if (!takeover.equals("same-user") && !takeover.equals("anyone")) {
+            file.problem("takeover", "is '" + takeover + "', expected same-user or anyone");
+        }
+        Optional<TokenRules> rules = file.object("jwt").flatMap(written -> tokens.read(written, roles.keySet()));
+        file.refuseUnknownKeys();
+        return new Policy(users, certificates, anonymous, rules, takeover.equals("same-user"), roles);
+    }
+
+    private static User user(StrictObject written, Set<String> roles) {
+        Optional<PasswordHash> password = written.parsed("password", PasswordHash::parse);
+        Optional<Location> location = written.parsed("location", GeofenceCodec::readLocation);
+        return new User(password, onlyRoles(written, roles), location);
+    }
+
+    private static Set<String> onlyRoles(StrictObject written, Set<String> known) {
+        Set<String> roles = roles(written, known);
+        written.refuseUnknownKeys();
+        return roles;
+    }
+
+    /** Reads the required list {@code roles}, and records a problem for each role that the file does not define. */
+    static Set<String> roles(StrictObject written, Set<String> known) {
+        Set<String> roles = written.words("roles");
+        written.require("roles");
+        roles.stream()
+                .filter(name -> !known.contains(name))
+                .forEach(name -> written.problem("roles", "has '" + name + "', which is not a role of this file"));
+        return roles;
+    }
+
+    private static Role role(StrictObject written, Map<String, NeighborhoodDescriptor> named) {
+        List<Role.PublishGrant> publish = new ArrayList<>();
+        for (StrictObject grant : written.list("publish")) {
+            boolean anything = grant.is("about", "anything");
+            Optional<StrictObject> about = anything ? Optional.empty() : grant.object("about");
+            List<EntityPattern.Form> ids = new ArrayList<>();
+            List<Category> categories = new ArrayList<>();
+            List<NeighborhoodDescriptor> neighborhoodsOf = new ArrayList<>();
+            about.ifPresent(a -> {
+                ids.addAll(a.allParsed("entities", EntityPattern.Form::parse));
+                categories.addAll(a.allParsed("categories", Category::of));
+                neighborhoodsOf.addAll(neighborhoodsOf(a, named));
+                if (neighborhoodsOf.stream().anyMatch(each -> each.movingStage().isPresent())) {
+                    a.problem(
+                            "neighborhoods",
+                            "has a neighborhood with a moving stage, whose location a publisher could fake");
+                }
+                if (ids.isEmpty() && categories.isEmpty() && neighborhoodsOf.isEmpty()) {
+                    a.problem("", "expected entities, categories or neighborhoods, or the word 'anything'");
+                }
+                a.refuseUnknownKeys();
+            });
+
+            publish.add(new Role.PublishGrant(topics(grant), anything, ids, categories, neighborhoodsOf));
+            grant.refuseUnknownKeys();
+        }
+        List<Role.SubscribeGrant> subscribe = new ArrayList<>();
+        for (StrictObject grant : written.list("subscribe")) {
+            SubscribeScope within = within(grant, named);
+            subscribe.add(new Role.SubscribeGrant(
+                    topics(grant), within, grant.flag("geofences"), grant.allParsed("groups", ReservedGroup::parse)));
+            grant.refuseUnknownKeys();
+        }
+        boolean relays = written.flag("relays");
+        Set<Permission> permissions = Set.copyOf(written.allParsed("permissions", Permission::parse));
+        written.refuseUnknownKeys();
+        return new Role(publish, subscribe, relays, permissions);
+    }
+
+    private static SubscribeScope within(StrictObject grant, Map<String, NeighborhoodDescriptor> named) {
+        if (grant.is("within", "plain")) {
+            if (grant.flag("geofences")) {
+                grant.problem("geofences", "is true, but 'within: plain' allows no spatial subscription");
+            }
+            return new SubscribeScope.Plain();
+        }
+        StrictObject within = grant.object("within").orElse(null);
+        if (within == null) {
+            return new SubscribeScope.Everywhere();
+        }
+        List<NeighborhoodDescriptor> neighborhoods = neighborhoodsOf(within, named);
+        List<Category> categories = within.allParsed("categories", Category::of);
+        if (neighborhoods.isEmpty() && categories.isEmpty()) {
+            within.problem("", "expected neighborhoods or categories");
+        }
+        within.refuseUnknownKeys();
+        return new SubscribeScope.Some(
+                neighborhoods.stream().map(NeighborhoodDescriptor::id).toList(), categories);
+    }
+
+    private static List<Template> topics(StrictObject grant) {
+        grant.require("topics");
+        return grant.allParsed("topics", text -> {
+            Template template = GrantVariables.parse(text);
+            if (text.startsWith("$share/")) {
+                throw new IllegalArgumentException(
+                        "begins with $share; omit that prefix, a grant also covers shared subscriptions");
+            }
+            // The value of a variable never contains a wildcard or a slash, so one sample value is enough to check the
+            // syntax of the topic filter.
+            io.hereabouts.model.topic.TopicFilter.parse(
+                    GrantVariables.fill(template, new Identity("x", Optional.of("x")))
+                            .orElse(""));
+            return template;
+        });
+    }
+
+    private static List<NeighborhoodDescriptor> neighborhoodsOf(
+            StrictObject at, Map<String, NeighborhoodDescriptor> named) {
+        return at.allParsed("neighborhoods", name -> {
+            NeighborhoodDescriptor found = named.get(name);
+            if (found == null) {
+                throw new IllegalArgumentException("'" + name + "' is not among the neighborhoods of this file");
+            }
+            return found;
+        });
+    }
+}
