@@ -37,8 +37,12 @@ jobs:
     needs: versions
     uses: ./.github/workflows/verify.yml
 
+  full:
+    needs: versions
+    uses: ./.github/workflows/full.yml
+
   publish:
-    needs: verify
+    needs: [verify, full]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:

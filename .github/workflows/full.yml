@@ -1,9 +1,11 @@
-name: nightly
+# Runs the full tier every night, and before each release.
+name: full
 
 on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -11,7 +13,7 @@ permissions:
 jobs:
   full:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 90
     container:
       image: debian:bookworm
       # The chaos tests create network namespaces and mount small file systems.
