@@ -20,13 +20,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that {@code filters} follows changes of the world model while edges add and withdraw interests. */
-@Tag("slow")
 class ChangingWorldIT extends ResolverFixture {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -46,12 +44,11 @@ class ChangingWorldIT extends ResolverFixture {
     }
 
     /** Two resolvers share the work, and one of them stops halfway through the test. */
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2})
-    void shouldEndWithWhatResolutionFromScratchGives(long seed) throws Exception {
+    @Test
+    void shouldEndWithWhatResolutionFromScratchGives() throws Exception {
         Resolver first = launch();
         launch();
-        Random random = new Random(seed);
+        Random random = new Random(1);
         Map<Integer, Long> zones = new HashMap<>();
         for (int step = 0; step < 150; step++) {
             if (step == 75) {

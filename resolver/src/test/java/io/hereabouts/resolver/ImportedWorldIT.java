@@ -14,11 +14,9 @@ import io.hereabouts.world.memory.InMemoryWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the resolver answers a request from a world model that includes all earlier imports. */
-@Tag("slow")
 class ImportedWorldIT extends ResolverFixture {
 
     private static final NeighborhoodDescriptor ZONE_55 = TestCity.sensorsIn("zone/55");

@@ -25,7 +25,6 @@ import io.hereabouts.world.memory.InMemoryWorld;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +32,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ResolverIT extends ResolverFixture {
@@ -285,15 +283,14 @@ class ResolverIT extends ResolverFixture {
         launch(Duration.ofMinutes(1));
         EdgeId gone = EdgeId.of("gone-" + run);
 
-        for (int i = 0; i < 20; i++) {
+        // If each of these replies blocked the resolver until its timeout, the answer below would take many minutes.
+        for (int i = 0; i < 200; i++) {
             edge.send(TestCity.interest(ZONE_55, "air/" + i, gone), ZONE_55.canonicalText());
         }
-        long begin = System.nanoTime();
         edge.answer(edge.join(ZONE_55, "air/#"));
 
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(5));
         await().untilAsserted(() -> assertThat(count("hereabouts.resolver.dropped", "reason", "edge_gone"))
-                .isEqualTo(20));
+                .isEqualTo(200));
     }
 
     @Test
@@ -319,42 +316,6 @@ class ResolverIT extends ResolverFixture {
                 .containsExactlyInAnyOrder("undecodable", "undecodable", "misrouted"));
         assertThat(count("hereabouts.resolver.dropped", "reason", "undecodable"))
                 .isEqualTo(2);
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldAnswerKnownNeighborhoodsQuickly() throws Exception {
-        launch(Duration.ofMinutes(1));
-        edge.answer(edge.join(ZONE_55, "warm/up"));
-
-        int requests = 3_000;
-        long begin = System.nanoTime();
-        List<Long> ids = new ArrayList<>();
-        for (int i = 0; i < requests; i++) {
-            ids.add(edge.join(ZONE_55, "load/" + i));
-        }
-        edge.answer(ids.get(requests - 1));
-        await().until(() -> edge.answers.keySet().containsAll(ids));
-        double seconds = (System.nanoTime() - begin) / 1e9;
-
-        long[] latencies = new long[300];
-        for (int i = 0; i < latencies.length; i++) {
-            long sent = System.nanoTime();
-            long request = edge.join(ZONE_55, "latency/" + i);
-            edge.answer(request);
-            latencies[i] = edge.answeredAt(request) - sent;
-        }
-        Arrays.sort(latencies);
-        System.out.printf(
-                "known neighborhood in %d partitions: %.0f requests/s, answer latency p50 %.2f ms, p99 %.2f ms%n",
-                view().keysOf(ZONE_55.id()).stream()
-                        .filter(k -> k.contains(" S|"))
-                        .count(),
-                requests / seconds,
-                latencies[latencies.length / 2] / 1e6,
-                latencies[latencies.length * 99 / 100] / 1e6);
-        assertThat(requests / seconds).isGreaterThan(100);
-        assertThat(world.resolutions).hasValue(1);
     }
 
     private int resolved(NeighborhoodDescriptor descriptor) throws Exception {

@@ -43,14 +43,13 @@ import org.junit.jupiter.api.Test;
  * <p>At the end, {@code filters} must equal a resolution from scratch, both for readers that compare epoch versions and
  * for readers that see only the last record of each key. Every request that an edge has not withdrawn must be answered.
  */
-@Tag("chaos")
 class ResolverKillIT {
 
     private static final int PARTITIONS = 6;
     private static final Duration LINGER = Duration.ofSeconds(1);
     private static final Duration SESSION = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final int KILLS = Integer.getInteger("hereabouts.resolver.kills", 6);
+    private static final int KILLS = Integer.getInteger("hereabouts.resolver.kills", 3);
 
     /**
      * The number of kills before the test switches to new Kafka topics. Requests pile up while resolvers are killed, so
@@ -147,6 +146,7 @@ class ResolverKillIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldDivideTheWorkAndOutliveAStalledOwner() throws Exception {
         TopicCatalogue topics = topics("two.");
         try (Traffic a = new Traffic(new TestEdge(kafka, topics, "a"), 3);

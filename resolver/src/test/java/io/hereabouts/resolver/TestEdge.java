@@ -58,7 +58,6 @@ public final class TestEdge implements AutoCloseable {
     /** The latest status that the resolver has sent for each neighborhood. */
     final Map<NeighborhoodId, NeighborhoodStatus> statuses = new ConcurrentHashMap<>();
 
-    private final Map<Long, Long> answeredAt = new ConcurrentHashMap<>();
     /** The interests that this edge has joined and not left, with their descriptors. */
     final Map<Interest, NeighborhoodDescriptor> held = new ConcurrentHashMap<>();
 
@@ -113,11 +112,6 @@ public final class TestEdge implements AutoCloseable {
         return Objects.requireNonNull(answers.get(requestId));
     }
 
-    /** Returns the {@link System#nanoTime} at which the first answer to the request arrived. */
-    long answeredAt(long requestId) {
-        return Objects.requireNonNull(answeredAt.get(requestId));
-    }
-
     private void write(Interest interest, byte @Nullable [] value) {
         int partition = Partitions.partitionOf(interest.neighborhood(), INTEREST_PARTITIONS);
         var unused = producer.send(new ProducerRecord<>(topics.interests(), partition, Keys.interest(interest), value));
@@ -138,8 +132,6 @@ public final class TestEdge implements AutoCloseable {
                         continue;
                     }
                     Resolved resolved = Framing.decode(record.value(), Resolved.class);
-                    // The time is stored first, because a test that has seen the answer may ask for the time at once.
-                    answeredAt.putIfAbsent(resolved.getRequestId(), System.nanoTime());
                     answers.put(resolved.getRequestId(), resolved);
                 }
             }

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
  * Tests partitions that move between routers: when a router joins or leaves, when one of two is killed, and when an
  * owner stalls and does not notice that it was replaced.
  */
-@Tag("chaos")
 class RouterTakeoverIT {
 
     private static final int STALLS = Integer.getInteger("hereabouts.router.stalls", 2);
@@ -52,6 +51,7 @@ class RouterTakeoverIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldMissNothingWhilePartitionsMoveBetweenTwoRouters() throws Exception {
         long seed = newSeed();
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "two.", 6, (short) 1, Duration.ofHours(1));
@@ -120,6 +120,7 @@ class RouterTakeoverIT {
      * meanwhile.
      */
     @Test
+    @Tag("chaos")
     void shouldReportWhatIsAppliedAgainAfterAFormerOwnerAnnouncedItself() throws Exception {
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "late.", 1, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
@@ -154,6 +155,7 @@ class RouterTakeoverIT {
 
     /** Simulates a partition expansion that ends before the router has loaded all partitions. */
     @Test
+    @Tag("chaos")
     void shouldLeavePublicationsUntilItIsResumedAndThenUntilTheirPartitionIsLoaded() throws Exception {
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "paused.", 3, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {

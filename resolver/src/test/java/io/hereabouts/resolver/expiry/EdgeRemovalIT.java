@@ -49,11 +49,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the removal of an expired edge step by step, while the edge or another resolver acts between two steps. */
-@Tag("slow")
 class EdgeRemovalIT {
 
     private static final Duration EXPIRY = Duration.ofHours(1);

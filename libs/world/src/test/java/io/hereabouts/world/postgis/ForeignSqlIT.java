@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.locationtech.jts.geom.Envelope;
 import org.postgresql.PGConnection;
@@ -24,7 +23,6 @@ import org.postgresql.PGConnection;
  * Tests that changes that other programs make with their own SQL are reported as precisely as the world model's own
  * changes.
  */
-@Tag("slow")
 final class ForeignSqlIT extends PostgisWorldFixture {
 
     private static final Duration LONG = Duration.ofSeconds(20);
