@@ -71,9 +71,9 @@
     <it.forks>2</it.forks>
     <!-- Tests do not run long enough for the optimizing compiler, which would take half of their CPU time. -->
     <test.compiler.level>1</test.compiler.level>
-    <!-- These options save a sixth of the CPU time of a short-lived JVM; the full tier runs without them. Only Linux
-         has transparent huge pages, so unrecognized options are ignored. MarkSweepDeadRatio=0 makes a full garbage
-         collection free all unreachable objects, so that tests can measure the heap. -->
+    <!-- These options save a sixth of the CPU time of a short-lived JVM. Only Linux has transparent huge pages, so
+         unrecognized options are ignored. MarkSweepDeadRatio=0 makes a full garbage collection free all unreachable
+         objects, so that tests can measure the heap. -->
     <test.jvm.tuning>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:MetaspaceSize=256m
       -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.tuning>
@@ -317,6 +317,7 @@
             <includes>
               <include>**/*IT.java</include>
             </includes>
+            <runOrder>alphabetical</runOrder>
             <excludedGroups>${it.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <hereabouts.data>${hereabouts.data}</hereabouts.data>
@@ -488,10 +489,8 @@
       <id>full</id>
       <properties>
         <it.excluded.tags>docker,helm</it.excluded.tags>
-        <it.timeout.seconds>7200</it.timeout.seconds>
+        <it.timeout.seconds>3600</it.timeout.seconds>
         <errorprone.excluded.paths>.*/target/generated-.*/.*</errorprone.excluded.paths>
-        <test.jvm.tuning>-XX:MarkSweepDeadRatio=0</test.jvm.tuning>
-        <it.jvm.tuning/>
       </properties>
       <build>
         <plugins>
@@ -543,7 +542,8 @@
                     <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                     <force>true</force>
                     <includedScopes>compile,runtime</includedScopes>
-                    <excludedGroups>io.hereabouts</excludedGroups>
+                    <runOrder>alphabetical</runOrder>
+            <excludedGroups>io.hereabouts</excludedGroups>
                     <!-- Each entry is an SPDX identifier, followed by its spellings in the libraries' POMs. -->
                     <licenseMerges>
                       <licenseMerge>Apache-2.0 | Apache 2.0 | Apache 2.0 License | Apache Licence 2.0 | Apache License 2.0

@@ -26,13 +26,16 @@ class DocumentationIT {
 
     private static final String STAGE_2_COLOR = "#ea580c";
 
+    /** Turns off the optimizing compiler, which would take half of the CPU time of these short runs. */
+    private static final Map<String, String> QUICK_JVM = Map.of("HEREABOUTS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+
     @TempDir
     static Path checkout;
 
     @BeforeAll
     static void copySources() throws Exception {
         ShellCommand.run(
-                "tar -c --exclude target --exclude .git --exclude ./data . | tar -x -C \"$COPY\"",
+                "tar -c --exclude target --exclude node_modules --exclude .git --exclude ./data . | tar -x -C \"$COPY\"",
                 Path.of("../.."),
                 Map.of("COPY", checkout.toString()));
     }
@@ -42,17 +45,24 @@ class DocumentationIT {
         ShellCommand.run("rm -rf data", checkout, Map.of());
     }
 
+    @Test
+    void shouldRunTheReadmeAsItStands() throws Exception {
+        try (Walkthrough reader = new Walkthrough(checkout, "README.md", Map.of())) {
+            reader.followToEnd();
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"docs/tutorials/fleet.md", "docs/getting-started.md", "docs/guides/phones.md", "README.md"})
+    @ValueSource(strings = {"docs/tutorials/fleet.md", "docs/getting-started.md", "docs/guides/phones.md"})
     void shouldRunAsItStands(String page) throws Exception {
-        try (Walkthrough reader = new Walkthrough(checkout, page)) {
+        try (Walkthrough reader = new Walkthrough(checkout, page, QUICK_JVM)) {
             reader.followToEnd();
         }
     }
 
     @Test
     void shouldRunTheCityTutorialAndShowItsNeighborhoodOnTheMap() throws Exception {
-        try (Walkthrough reader = new Walkthrough(checkout, "docs/tutorials/city.md");
+        try (Walkthrough reader = new Walkthrough(checkout, "docs/tutorials/city.md", QUICK_JVM);
                 Browser browser = new Browser()) {
             reader.followUntil("## 5. See the neighborhood on the map");
             browser.follow("http://127.0.0.1:8080/");

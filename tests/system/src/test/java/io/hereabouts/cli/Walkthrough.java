@@ -64,6 +64,7 @@ final class Walkthrough implements AutoCloseable {
 
     private final Path checkout;
     private final String page;
+    private final Map<String, String> environment;
 
     /** The commands that keep running, the most recently started first. */
     private final Deque<ShellCommand> running = new ArrayDeque<>();
@@ -75,7 +76,9 @@ final class Walkthrough implements AutoCloseable {
     private String lastLine = "";
     private String lastOutput = "";
 
-    Walkthrough(Path checkout, String page) throws IOException {
+    /** @param environment the variables that are added to the environment of each command */
+    Walkthrough(Path checkout, String page, Map<String, String> environment) throws IOException {
+        this.environment = environment;
         this.checkout = checkout;
         this.page = Files.readString(checkout.resolve(page));
     }
@@ -145,7 +148,7 @@ final class Walkthrough implements AutoCloseable {
             awaitOutput(running.getFirst(), shown);
         } else if (finds(STATE_QUERY, lastLine)) {
             await().atMost(OUTPUT_TIMEOUT)
-                    .untilAsserted(() -> compare(lines(ShellCommand.run(lastLine, checkout, Map.of())), shown));
+                    .untilAsserted(() -> compare(lines(ShellCommand.run(lastLine, checkout, environment)), shown));
         } else {
             compare(lines(lastOutput), shown);
         }
@@ -207,13 +210,13 @@ final class Walkthrough implements AutoCloseable {
             ShellCommand command = start(line);
             awaitReady(command, () -> finds(READY, command.output()));
         } else {
-            lastOutput = ShellCommand.run(line, checkout, Map.of());
+            lastOutput = ShellCommand.run(line, checkout, environment);
             System.out.println("$ " + line + "\n" + lastOutput);
         }
     }
 
     private ShellCommand start(String line) throws IOException {
-        ShellCommand command = new ShellCommand(line, checkout, Map.of());
+        ShellCommand command = new ShellCommand(line, checkout, environment);
         running.push(command);
         return command;
     }
