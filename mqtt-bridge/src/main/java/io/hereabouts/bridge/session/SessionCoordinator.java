@@ -7,8 +7,10 @@ import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.ClientAttributes.Abort;
+import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
@@ -72,7 +74,7 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
     /** @param run identifies this process among all processes that have had the edge's id */
     SessionCoordinator(
             Peers peers,
-            String run,
+            RunId run,
             Executor loop,
             InstantSource clock,
             EdgeMetrics metrics,
@@ -95,10 +97,12 @@ final class SessionCoordinator implements SessionWriter.Owner, Wills.Owner, Subs
         this.deliveries = deliveries;
         this.loop = loop;
         this.lookup = lookup;
-        this.writer = new SessionWriter(peers, run, loop, clock, log, encoder, deliveries, shared, this);
+        var orphans = new OrphanedPages(peers.self(), run, deliveries.outboxes().orphans());
+        this.writer =
+                new SessionWriter(peers, run.value(), loop, clock, log, encoder, deliveries, shared, orphans, this);
         this.lifecycle = new SessionLifecycle(
                 peers, loop, clock, metrics, table, subscriptions, deliveries, listeners, wills, lookup, writer);
-        this.handOver = new HandOver(peers, run, clock, metrics, claims, lifecycle, writer);
+        this.handOver = new HandOver(peers, run.value(), clock, metrics, claims, lifecycle, writer);
         this.connects = new Connects(
                 this,
                 peers.registry(),

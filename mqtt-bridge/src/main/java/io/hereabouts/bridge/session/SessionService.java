@@ -67,7 +67,7 @@ public final class SessionService {
         this.store = store;
         this.sessions = new SessionCoordinator(
                 store.peers(),
-                store.run().value(),
+                store.run(),
                 loop,
                 loop.clock(),
                 metrics,

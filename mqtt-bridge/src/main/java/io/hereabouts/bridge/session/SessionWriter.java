@@ -7,8 +7,6 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
-import io.hereabouts.schemas.avro.SessionClaim;
-import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
@@ -21,8 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the sessions of an edge by group commit. A commit consists of the records of all changed sessions, followed by
@@ -38,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SessionWriter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SessionWriter.class);
     private static final long MAX_COMMIT_BYTES = 8L << 20;
 
     /**
@@ -72,6 +67,7 @@ final class SessionWriter {
     private final SessionEncoder encoder;
     private final DeliveryDispatcher deliveries;
     private final SharedSubscriptions shared;
+    private final OrphanedPages orphans;
     private final Owner owner;
     private final Set<OwnClaim> dirty = new LinkedHashSet<>();
 
@@ -103,6 +99,7 @@ final class SessionWriter {
             SessionEncoder encoder,
             DeliveryDispatcher deliveries,
             SharedSubscriptions shared,
+            OrphanedPages orphans,
             Owner owner) {
         this.peers = peers;
         this.run = run;
@@ -112,6 +109,7 @@ final class SessionWriter {
         this.encoder = encoder;
         this.deliveries = deliveries;
         this.shared = shared;
+        this.orphans = orphans;
         this.owner = owner;
         this.read = deliveries.position();
         this.roundBegin = read;
@@ -273,10 +271,10 @@ final class SessionWriter {
             dirty.remove(own);
             write(own, own.session != null && own.session.outbox.isLagging());
         }
-        storeOrphanedPages();
+        entries.addAll(0, orphans.takeRecords());
         boolean isComplete = dirty.isEmpty();
         if (isComplete) {
-            deleteOrphanedPages();
+            entries.addAll(orphans.takeTombstones());
             advance(endsRound);
         }
         if (endsRound) {
@@ -297,46 +295,6 @@ final class SessionWriter {
         entries = new ArrayList<>();
         waiters = new ArrayList<>();
         bytes = 0;
-    }
-
-    /**
-     * Stores each new page of {@link OrphanedCopies} in the form of an expired session. After a crash, the edge that
-     * recovers or adopts such a session ends it, and so passes its copies to other members of their groups. These
-     * records are placed first in the commit, before the tombstones of the session that the copies came from.
-     */
-    private void storeOrphanedPages() {
-        List<SessionLog.Entry> records = new ArrayList<>();
-        deliveries.outboxes().orphans().takeUnstored(peers.self()).forEach((number, queue) -> {
-            byte[] claim = Framing.encode(new SessionClaim(peers.self().value(), null, false, null));
-            byte[] cursor = Framing.encode(new SessionCursor(0L, 0L, "", false, List.of(), null, queue, null));
-            // A page from a session that was too large to be stored may exceed Kafka's record size limit too.
-            if (cursor.length <= TopicCatalogue.MAX_VALUE_BYTES) {
-                records.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CLAIM), claim));
-                records.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CURSOR), cursor));
-            } else {
-                LOG.warn(
-                        "Cannot store a page of {} bytes of messages for a shared subscription; a"
-                                + " crash would lose these messages",
-                        cursor.length);
-            }
-        });
-        entries.addAll(0, records);
-    }
-
-    /**
-     * Deletes the orphaned pages whose copies have all been passed to other members of their groups. In the commit, the
-     * tombstones must come after the cursors of those members, which now list the copies. A crash in between then loses
-     * no copy.
-     */
-    private void deleteOrphanedPages() {
-        for (long number : deliveries.outboxes().orphans().takeFinished()) {
-            entries.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CURSOR), null));
-            entries.add(new SessionLog.Entry(orphanedPageKey(number, SessionKey.CLAIM), null));
-        }
-    }
-
-    private SessionKey orphanedPageKey(long number, String part) {
-        return new SessionKey("$orphaned/" + run + "/" + number, run, part);
     }
 
     private void beginRound() {

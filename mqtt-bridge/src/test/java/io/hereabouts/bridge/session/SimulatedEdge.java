@@ -16,6 +16,7 @@ import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.shared.WithoutRerouting;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -108,7 +109,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
                 new DeliveryDispatcher.Start(start, end));
         sessions = new SessionCoordinator(
                 peers,
-                Long.toHexString(random.nextLong()),
+                new RunId(Long.toHexString(random.nextLong())),
                 loop::add,
                 kafka,
                 metrics,
