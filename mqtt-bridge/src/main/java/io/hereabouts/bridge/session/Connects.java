@@ -3,6 +3,7 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.session.SessionState.Transition;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.StoredAdmission;
@@ -61,7 +62,11 @@ final class Connects {
         }
     }
 
-    private final SessionCoordinator sessions;
+    private final OwnClaims claims;
+    private final HandOver handOver;
+    private final SessionLifecycle lifecycle;
+    private final Wills wills;
+    private final SessionWriter writer;
     private final StoredSessions registry;
     private final Subscriptions subscriptions;
     private final InstantSource clock;
@@ -80,13 +85,21 @@ final class Connects {
     private final Consumer<String> wake = woken::add;
 
     Connects(
-            SessionCoordinator sessions,
+            OwnClaims claims,
+            HandOver handOver,
+            SessionLifecycle lifecycle,
+            Wills wills,
+            SessionWriter writer,
             StoredSessions registry,
             Subscriptions subscriptions,
             InstantSource clock,
             Duration publishTimeout,
             BooleanSupplier kafkaDown) {
-        this.sessions = sessions;
+        this.claims = claims;
+        this.handOver = handOver;
+        this.lifecycle = lifecycle;
+        this.wills = wills;
+        this.writer = writer;
         this.registry = registry;
         this.subscriptions = subscriptions;
         this.clock = clock;
@@ -100,7 +113,7 @@ final class Connects {
      */
     void add(ClientConnection connection) {
         ClientConnection.Request request = connection.request();
-        if (sessions.belongsToAnother(request.client(), request.identity().user())) {
+        if (claims.belongsToAnother(request.client(), request.identity().user())) {
             refuseUser(connection);
         } else if (kafkaDown.getAsBoolean()) {
             refuseUnavailable(connection, "Kafka does not answer, try again later");
@@ -127,7 +140,7 @@ final class Connects {
      * Performs the next steps toward the CONNACK of the client's waiting connection, as far as the state of its claim
      * allows. Does nothing if the client has no waiting connection.
      */
-    void advance(String client) {
+    void advance(String client, OwnClaim.Driver driver) {
         Pending next = pending.get(client);
         if (next == null) {
             return;
@@ -136,7 +149,7 @@ final class Connects {
         OwnClaim own = next.own;
         if (own == null) {
             ClientConnection.Request request = connection.request();
-            own = sessions.handOver.claimIfAbsent(client, request.identity().user(), request.cleanStart(), null);
+            own = handOver.claimIfAbsent(client, request.identity().user(), request.cleanStart(), null, driver);
             if (own.state() == SessionState.RELEASING) {
                 return;
             }
@@ -162,7 +175,7 @@ final class Connects {
                     // The invalid claim was this edge's attempt to adopt the session, and was not made for this
                     // connection. The connection therefore starts again with a claim of its own.
                     add(connection);
-                    advance(client);
+                    advance(client, driver);
                 }
             }
         }
@@ -180,12 +193,11 @@ final class Connects {
         if (own.session != null) {
             next.lost += endUnlessResumable(own, own.session, connection);
         }
-        sessions.lifecycle.wills.publishIfDue(own.client, clock.millis());
-        if (sessions.lifecycle.wills.isPublishing(own.client)
-                || (own.session != null && own.session.received.isInDoubt())) {
+        wills.publishIfDue(own.client, clock.millis());
+        if (wills.isPublishing(own.client) || (own.session != null && own.session.received.isInDoubt())) {
             return;
         }
-        sessions.lifecycle.attach(own, connection);
+        lifecycle.attach(own, connection);
         if (next.lost > 0) {
             Objects.requireNonNull(own.session).outbox.countLosses(next.lost);
             next.lost = 0;
@@ -196,7 +208,7 @@ final class Connects {
             // The task refers to the connection by number, so that it does not keep a closed connection in memory while
             // Kafka is unavailable.
             long number = connection.number();
-            sessions.writer.whenStored(own, () -> of(own.client)
+            writer.whenStored(own, () -> of(own.client)
                     .filter(waiting -> waiting.number() == number)
                     .ifPresent(waiting -> stored(own, waiting)));
         }
@@ -211,10 +223,10 @@ final class Connects {
     private int endUnlessResumable(OwnClaim own, Session session, ClientConnection connection) {
         ClientConnection.Request request = connection.request();
         if (request.cleanStart() || session.isExpired(clock.millis())) {
-            sessions.lifecycle.end(own);
+            lifecycle.end(own);
             return 0;
         }
-        StoredAdmission before = sessions.lifecycle.admissionOf(own);
+        StoredAdmission before = lifecycle.admissionOf(own);
         StoredAdmission now = request.identity().admission();
         boolean isSameUser = before != null && now != null && before.getUser().equals(now.getUser());
         if (session.aclDigest.equals(request.identity().aclDigest())) {
@@ -231,7 +243,7 @@ final class Connects {
             session.revocation =
                     before == null || isSameUser ? SessionAuthorizer.ACL_CHANGED : "another user has the client id now";
         }
-        int discarded = sessions.lifecycle.end(own);
+        int discarded = lifecycle.end(own);
         // A session that began without a security file was open to every client, so its count discloses nothing.
         return isSameUser || session.aclDigest.isEmpty() ? discarded : 0;
     }
@@ -254,29 +266,33 @@ final class Connects {
         } else {
             own.apply(Transition.ACTIVATE);
             activating.put(own.client, clock.millis() + ACTIVATION_MILLIS);
-            sessions.advance(own.client);
+            own.advance();
         }
     }
 
     private void accept(OwnClaim own, ClientConnection connection) {
         remove(own.client);
-        sessions.lifecycle.accept(own, connection);
+        lifecycle.accept(own, connection);
     }
 
-    /** Accepts the clients whose interests have become active. */
-    void interestsChanged() {
+    /** Passes on the client ids whose interests may have become active, so that they can be advanced. */
+    void takeWoken(Consumer<String> each) {
         while (!woken.isEmpty()) {
-            sessions.advance(woken.remove());
+            each.accept(woken.remove());
         }
     }
 
+    /** Passes on the client ids that have waited long enough for their interests. Advancing them accepts them. */
+    void takeActivationTimeouts(Consumer<String> each) {
+        activating.takeDue(clock.millis(), each);
+    }
+
     /**
-     * Handles timeouts. Accepts the clients that have waited long enough for their interests, and refuses the
-     * connections whose session was not stored in time.
+     * Refuses the connections whose session was not stored in time.
+     *
+     * @param refused must handle the end of each refused connection
      */
-    void tick() {
-        interestsChanged();
-        activating.takeDue(clock.millis(), sessions::advance);
+    void refuseOverdue(Consumer<ClientConnection> refused) {
         long now = clock.millis();
         List<ClientConnection> overdue = pending.values().stream()
                 .takeWhile(each -> each.deadline <= now || kafkaDown.getAsBoolean())
@@ -285,13 +301,13 @@ final class Connects {
                 .toList();
         for (ClientConnection connection : overdue) {
             refuseUnavailable(connection, "Kafka has not stored the session in time, try again later");
-            sessions.closed(connection, false, connection.request().expirySeconds());
+            refused.accept(connection);
         }
     }
 
     private boolean refuseIfWillDoesNotFit(ClientConnection connection) {
         ClientWill will = connection.request().will();
-        if (will == null || sessions.lifecycle.wills.hasCapacity(will)) {
+        if (will == null || wills.hasCapacity(will)) {
             return false;
         }
         connection.refuse(

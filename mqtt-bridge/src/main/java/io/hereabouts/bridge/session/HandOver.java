@@ -3,6 +3,7 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.SessionState.Transition;
+import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -43,11 +44,12 @@ final class HandOver {
     private static final long WRITE_TIMEOUT_MILLIS = 60_000;
 
     private final Peers peers;
-    private final String run;
     private final InstantSource clock;
     private final EdgeMetrics metrics;
-    private final Map<String, OwnClaim> claims;
+    private final OwnClaims claims;
     private final SessionLifecycle lifecycle;
+    private final Wills wills;
+    private final HeldInterests held;
     private final SessionWriter writer;
 
     /**
@@ -58,23 +60,22 @@ final class HandOver {
 
     private final Set<String> releasing = new LinkedHashSet<>();
 
-    private long lastClaim;
-
-    /** @param claims this edge's claims by client id; only this class changes the map */
     HandOver(
             Peers peers,
-            String run,
             InstantSource clock,
             EdgeMetrics metrics,
-            Map<String, OwnClaim> claims,
+            OwnClaims claims,
             SessionLifecycle lifecycle,
+            Wills wills,
+            HeldInterests held,
             SessionWriter writer) {
         this.peers = peers;
-        this.run = run;
         this.clock = clock;
         this.metrics = metrics;
         this.claims = claims;
         this.lifecycle = lifecycle;
+        this.wills = wills;
+        this.held = held;
         this.writer = writer;
     }
 
@@ -83,14 +84,15 @@ final class HandOver {
      *
      * @param adopts the id of the failed edge's claim that is being adopted; null if a client has connected
      */
-    OwnClaim claimIfAbsent(String client, @Nullable String user, boolean cleanStart, @Nullable String adopts) {
+    OwnClaim claimIfAbsent(
+            String client, @Nullable String user, boolean cleanStart, @Nullable String adopts, OwnClaim.Driver driver) {
         OwnClaim existing = claims.get(client);
         if (existing != null) {
             return existing;
         }
         OwnClaim own = new OwnClaim(
-                client, run + "." + ++lastClaim, new SessionClaim(peers.self().value(), user, cleanStart, adopts));
-        claims.put(client, own);
+                client, claims.nextId(), new SessionClaim(peers.self().value(), user, cleanStart, adopts), driver);
+        claims.add(own);
         writer.changed(own);
         return own;
     }
@@ -99,7 +101,7 @@ final class HandOver {
      * Restores a client's session after a restart of this edge, under the last claim that the edge made before the
      * restart.
      */
-    void recover(String client) {
+    void recover(String client, OwnClaim.Driver driver) {
         StoredClaim stored = null;
         for (StoredClaim each : peers.registry().records(client)) {
             if (each.isOrphan()) {
@@ -108,13 +110,13 @@ final class HandOver {
                 stored = each;
             }
         }
-        lifecycle.held.restore(client);
+        held.restore(client);
         if (stored == null
                 || !(isOwner(stored) || peers.registry().session(client, "").equals(Optional.of(stored)))) {
             return;
         }
-        OwnClaim own = new OwnClaim(client, stored.id(), stored.claim());
-        claims.put(client, own);
+        OwnClaim own = new OwnClaim(client, stored.id(), stored.claim(), driver);
+        claims.add(own);
         SessionEncoder.loadWritten(own, stored);
         if (stored.hasCursor()) {
             own.apply(Transition.RECOVER);
@@ -123,7 +125,7 @@ final class HandOver {
             if (isOwner(stored) || !stored.cursor().getReleased()) {
                 lifecycle.restore(own, stored, true);
                 own.written.session = own.session;
-                lifecycle.held.release(client);
+                held.release(client);
                 writer.changed(own);
             } else {
                 claims.remove(client);
@@ -212,7 +214,7 @@ final class HandOver {
                 metrics.session(own.claim.getAdopts() == null ? "resumed" : "adopted");
             }
         }
-        lifecycle.held.release(own.client);
+        held.release(own.client);
         writer.changed(own);
     }
 
@@ -238,7 +240,7 @@ final class HandOver {
         Optional<StoredClaim> owner = peers.registry().owner(own.client);
         Session session = own.session;
         if (deleted) {
-            lifecycle.wills.forget(own.client);
+            wills.forget(own.client);
         }
         if (session != null && session.connection != null) {
             // A connection that has no CONNACK yet is refused by Connects instead.
@@ -255,9 +257,9 @@ final class HandOver {
         if (owner.filter(claim -> claim.id().equals(SessionTransfer.TAKEN)).isPresent()) {
             // The session moves to another field edge. That edge cannot read this edge's store, so the due wills have
             // to be published here.
-            lifecycle.wills.publishUnconfirmed(own.client);
+            wills.publishUnconfirmed(own.client);
         }
-        lifecycle.wills.suspend(own.client);
+        wills.suspend(own.client);
         own.apply(Transition.LOSE);
         acquiring.remove(own.client);
         releasing.add(own.client);
@@ -279,6 +281,8 @@ final class HandOver {
         releasing.remove(own.client);
         if (own.session != null) {
             metrics.session("released");
+            // The interests stay active here until the session has caught up at its new edge.
+            held.hold(own.client);
         }
         Runnable reassignShared = lifecycle.handOver(own);
         claims.remove(own.client);
@@ -298,7 +302,7 @@ final class HandOver {
     /** Deletes this edge's claim of the client id if the client has neither a session nor a will here. */
     void dropIfUnused(String client) {
         OwnClaim own = claims.get(client);
-        if (own == null || own.session != null || !lifecycle.wills.of(client).isEmpty()) {
+        if (own == null || own.session != null || !wills.of(client).isEmpty()) {
             return;
         }
         boolean endsNothing = own.written.claim == null

@@ -30,8 +30,13 @@ final class HeldInterests {
         this.subscriptions = subscriptions;
     }
 
+    /** Keeps the interests of the client's present subscriptions active, even after the subscriptions are removed. */
+    void hold(String client) {
+        hold(client, subscriptions.table().ofClient(client));
+    }
+
     /** Keeps the interests of these subscriptions active, in place of any that were kept for the client before. */
-    void hold(String client, List<Subscription> held) {
+    private void hold(String client, List<Subscription> held) {
         held.forEach(subscription -> subscriptions.acquire(subscription, clock.millis()));
         release(client);
         byClient.put(client, held);

@@ -7,8 +7,21 @@ import org.jspecify.annotations.Nullable;
 /** This edge's claim of a client id, with its {@link SessionState} and its session. Confined to the edge loop. */
 final class OwnClaim {
 
+    /**
+     * Drives the state of a claim. Work that finishes in a later task of the edge loop, such as a commit or the
+     * publication of a will, reports back to the driver of the claim for which it was started.
+     */
+    interface Driver {
+        /** Performs all steps that are now possible for a client id: its hand-over, its connect, or its removal. */
+        void advance(String client);
+
+        /** Ends a session that was not written, because one of its records exceeds Kafka's size limit. */
+        void tooLarge(OwnClaim own);
+    }
+
     final String client;
     final String id;
+    final Driver driver;
     final WrittenSession written = new WrittenSession();
     SessionClaim claim;
 
@@ -18,10 +31,11 @@ final class OwnClaim {
 
     private SessionState state = SessionState.CLAIMING;
 
-    OwnClaim(String client, String id, SessionClaim claim) {
+    OwnClaim(String client, String id, SessionClaim claim, Driver driver) {
         this.client = client;
         this.id = id;
         this.claim = claim;
+        this.driver = driver;
     }
 
     SessionState state() {
@@ -38,6 +52,11 @@ final class OwnClaim {
             throw new IllegalStateException("Cannot " + transition + " client " + client + " in state " + state);
         }
         state = transition.target;
+    }
+
+    /** Lets the driver perform the steps that are now possible for the client id. */
+    void advance() {
+        driver.advance(client);
     }
 
     SessionKey key(String part) {

@@ -33,6 +33,7 @@ import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -44,6 +45,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,13 +59,6 @@ final class SessionLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionLifecycle.class);
 
-    final Wills wills;
-    final HeldInterests held;
-    final ClientDirectory directory = new ClientDirectory();
-
-    /** The time at which each offline session expires. */
-    final Deadlines<OwnClaim> expiries = new Deadlines<>();
-
     private final Peers peers;
     private final Executor loop;
     private final InstantSource clock;
@@ -72,8 +67,13 @@ final class SessionLifecycle {
     private final Subscriptions subscriptions;
     private final DeliveryDispatcher deliveries;
     private final List<SessionListener> listeners;
+    private final Wills wills;
     private final PublicationLookup lookup;
     private final SessionWriter writer;
+    private final ClientDirectory directory = new ClientDirectory();
+
+    /** The time at which each offline session expires. */
+    private final Deadlines<OwnClaim> expiries = new Deadlines<>();
 
     /** The log of revoked sessions. Its rate limit is its own, so that a flood of denials cannot hide a loss. */
     private final Audit audit;
@@ -102,7 +102,10 @@ final class SessionLifecycle {
         this.lookup = lookup;
         this.writer = writer;
         this.audit = new Audit(clock);
-        this.held = new HeldInterests(peers, clock, subscriptions);
+    }
+
+    ClientDirectory directory() {
+        return directory;
     }
 
     /**
@@ -148,6 +151,7 @@ final class SessionLifecycle {
         for (ClientWill will : ClientWill.decode(stored)) {
             wills.restore(
                     own.client,
+                    new WillOwner(own),
                     will,
                     wasPublished(will, stored, cursor),
                     disconnectedAt,
@@ -263,7 +267,7 @@ final class SessionLifecycle {
         session.expiryBeforeConnect = session.expirySeconds;
         session.expirySeconds = request.expirySeconds();
         session.received.persistent(session.isPersistent());
-        wills.connected(own.client, request.will());
+        wills.connected(own.client, new WillOwner(own), request.will());
         writer.changed(own);
     }
 
@@ -350,7 +354,7 @@ final class SessionLifecycle {
     }
 
     /**
-     * Removes a session that continues at another edge. Its interests stay active here until it has caught up there.
+     * Removes a session that continues at another edge.
      *
      * @return a task that passes the session's queued copies of shared subscriptions to other members; see
      *     {@link DeliveryDispatcher#remove}
@@ -361,7 +365,6 @@ final class SessionLifecycle {
         if (session == null) {
             return () -> {};
         }
-        held.hold(own.client, subscriptions.table().ofClient(own.client));
         remove(own);
         return deliveries.remove(session.outbox);
     }
@@ -377,8 +380,61 @@ final class SessionLifecycle {
         table.setAdmission(own.client, null);
     }
 
+    /** Passes on the claims whose offline sessions have expired since the last call. */
+    void takeExpired(Consumer<OwnClaim> each) {
+        expiries.takeDue(clock.millis(), each);
+    }
+
+    void publishDueWills() {
+        wills.tick(clock.millis());
+    }
+
+    /**
+     * Looks up the QoS 2 publications of an offline session that are in doubt. The lookup does not wait for the client
+     * to return, because Kafka may have deleted the publications by then.
+     */
+    void lookUpPublications(OwnClaim own) {
+        if (own.session != null && own.state() == SessionState.OFFLINE) {
+            own.session.received.lookUp(
+                    publish -> lookup.isStored(
+                            table.userOf(own.client),
+                            publish.getKey(),
+                            publish.getPublicationId(),
+                            publish.getNotBefore()),
+                    () -> loop.execute(() -> {
+                        writer.changed(own);
+                        own.advance();
+                    }));
+        }
+    }
+
     /** Returns whether no will and no QoS 2 publication of the client is waiting to be stored in Kafka. */
     boolean isSettled(OwnClaim own) {
         return !wills.isPublishing(own.client) && (own.session == null || own.session.received.isSettled());
+    }
+
+    /** Ties a will to the claim under which it is stored. The edge keeps a claim as long as the claim has a will. */
+    private final class WillOwner implements Wills.Owner {
+        private final OwnClaim own;
+
+        WillOwner(OwnClaim own) {
+            this.own = own;
+        }
+
+        @Override
+        public @Nullable ReportedLocation location(boolean forEntity) {
+            return table.locations().reportedBy(own.client, forEntity);
+        }
+
+        @Override
+        public void whenStored(Runnable task) {
+            writer.whenStored(own, task);
+        }
+
+        @Override
+        public void willPublished() {
+            writer.changed(own);
+            own.advance();
+        }
     }
 }

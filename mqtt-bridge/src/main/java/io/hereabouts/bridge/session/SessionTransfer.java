@@ -49,19 +49,22 @@ public final class SessionTransfer {
         void changed(String client);
     }
 
-    final List<Listener> listeners = new ArrayList<>();
+    private final List<Listener> listeners = new ArrayList<>();
     private final StoredSessions registry;
-    private final SessionCoordinator sessions;
+    private final OwnClaims claims;
+    private final SessionWriter writer;
     private final SubscriptionTable table;
     private final DeliveryDispatcher deliveries;
 
     SessionTransfer(
             StoredSessions registry,
-            SessionCoordinator sessions,
+            OwnClaims claims,
+            SessionWriter writer,
             SubscriptionTable table,
             DeliveryDispatcher deliveries) {
         this.registry = registry;
-        this.sessions = sessions;
+        this.claims = claims;
+        this.writer = writer;
         this.table = table;
         this.deliveries = deliveries;
     }
@@ -70,20 +73,28 @@ public final class SessionTransfer {
         listeners.add(listener);
     }
 
+    void connecting(ClientConnection.Request request) {
+        listeners.forEach(listener -> listener.connecting(request));
+    }
+
+    void changed(String client) {
+        listeners.forEach(listener -> listener.changed(client));
+    }
+
     /** Returns a copy of the client ids that this edge has claimed. */
     public List<String> clients() {
-        return List.copyOf(sessions.claims.keySet());
+        return claims.all().stream().map(own -> own.client).toList();
     }
 
     /** Returns whether this edge is acquiring or releasing the client id. */
     public boolean isMoving(String client) {
-        OwnClaim own = sessions.claims.get(client);
+        OwnClaim own = claims.get(client);
         return own != null && !own.state().isOwned();
     }
 
     /** Returns a copy of the client's session, or empty if the client has no persistent session here. */
     public Optional<Snapshot> export(String client) {
-        OwnClaim own = sessions.claims.get(client);
+        OwnClaim own = claims.get(client);
         Session session = own == null ? null : own.session;
         if (own == null || session == null || !session.isPersistent()) {
             return Optional.empty();
@@ -110,7 +121,7 @@ public final class SessionTransfer {
      * waits up to 5 s for {@link #release}.
      */
     public void offer(String client, EdgeId from, Snapshot session) {
-        registry.find(client, OFFERED).ifPresent(before -> before.keys().forEach(sessions.writer::delete));
+        registry.find(client, OFFERED).ifPresent(before -> before.keys().forEach(writer::delete));
         put(
                 client,
                 OFFERED,
@@ -138,19 +149,19 @@ public final class SessionTransfer {
      * @param resumed whether the session continues at the other edge
      */
     public void evict(String client, EdgeId to, boolean resumed) {
-        List<String> claims = new ArrayList<>();
-        registry.records(client).forEach(each -> claims.add(each.id()));
-        if (claims.isEmpty()) {
+        List<String> ids = new ArrayList<>();
+        registry.records(client).forEach(each -> ids.add(each.id()));
+        if (ids.isEmpty()) {
             return;
         }
-        claims.add(TAKEN);
+        ids.add(TAKEN);
         put(client, TAKEN, SessionKey.CLAIM, Framing.encode(new SessionClaim(to.value(), null, !resumed, null)));
-        sessions.writer.afterCommit(() -> claims.stream()
+        writer.afterCommit(() -> ids.stream()
                 .flatMap(id -> registry.find(client, id).stream())
-                .forEach(claim -> claim.keys().forEach(sessions.writer::delete)));
+                .forEach(claim -> claim.keys().forEach(writer::delete)));
     }
 
     private void put(String client, String claim, String part, byte[] value) {
-        sessions.writer.put(new SessionKey(client, claim, part), value);
+        writer.put(new SessionKey(client, claim, part), value);
     }
 }

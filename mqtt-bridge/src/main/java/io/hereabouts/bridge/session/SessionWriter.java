@@ -1,20 +1,16 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
-import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outbox;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.WrittenSession.Cursor;
-import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.record.Framing;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -45,30 +41,22 @@ final class SessionWriter {
     private static final long REFRESH_MILLIS = 600_000;
     private static final int REFRESHES_PER_ROUND = 1_000;
 
-    /** The component that has the sessions to store, and that the writer notifies. */
-    interface Owner {
-        Map<String, OwnClaim> claims();
+    /**
+     * What happens when a commit is complete.
+     *
+     * @param stopped the result of {@link #stop} if this is the last commit; otherwise null
+     */
+    private record Commit(List<Runnable> waiters, boolean endsRound, @Nullable CompletableFuture<Void> stopped) {}
 
-        /** Reports that the session was not written, because one of its records exceeds Kafka's size limit. */
-        void tooLarge(OwnClaim own);
-
-        /** Returns whether no session depends on this edge, so that its checkpoint may be deleted when it stops. */
-        boolean isVacant();
-
-        /** Called when Kafka has stored the checkpoint that ends a round. */
-        void roundEnded();
-    }
-
-    private final Peers peers;
-    private final String run;
     private final Executor loop;
     private final InstantSource clock;
     private final SessionLog log;
+    private final OwnClaims claims;
     private final SessionEncoder encoder;
     private final DeliveryDispatcher deliveries;
-    private final SharedSubscriptions shared;
+    private final Checkpoints checkpoints;
     private final OrphanedPages orphans;
-    private final Owner owner;
+    private final HeldInterests held;
     private final Set<OwnClaim> dirty = new LinkedHashSet<>();
 
     /** The claims of the sessions that were lagging when they were last written, the least recently written first. */
@@ -78,44 +66,33 @@ final class SessionWriter {
     private List<Runnable> waiters = new ArrayList<>();
     private long bytes;
 
-    /** The tasks that wait for the commit in flight; null if no commit is in flight. */
-    private @Nullable List<Runnable> committing;
+    /** The commit in flight; null if there is none. */
+    private @Nullable Commit committing;
 
-    private LogPosition roundBegin;
-    private LogPosition acknowledged;
-    private LogPosition read;
-    private long commit;
     private boolean scheduled;
     private boolean roundOver;
     private @Nullable CompletableFuture<Void> stopping;
     private boolean closed;
 
     SessionWriter(
-            Peers peers,
-            String run,
             Executor loop,
             InstantSource clock,
             SessionLog log,
+            OwnClaims claims,
             SessionEncoder encoder,
             DeliveryDispatcher deliveries,
-            SharedSubscriptions shared,
+            Checkpoints checkpoints,
             OrphanedPages orphans,
-            Owner owner) {
-        this.peers = peers;
-        this.run = run;
+            HeldInterests held) {
         this.loop = loop;
         this.clock = clock;
         this.log = log;
+        this.claims = claims;
         this.encoder = encoder;
         this.deliveries = deliveries;
-        this.shared = shared;
+        this.checkpoints = checkpoints;
         this.orphans = orphans;
-        this.owner = owner;
-        this.read = deliveries.position();
-        this.roundBegin = read;
-        this.acknowledged = peers.checkpoint(peers.self().value())
-                .map(last -> LogPosition.acknowledged(read.edge(), last))
-                .orElse(read);
+        this.held = held;
     }
 
     /** Includes the claim and its session in the next commit. */
@@ -194,8 +171,8 @@ final class SessionWriter {
     CompletableFuture<Void> stop() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         stopping = stopped;
-        beginRound();
-        for (OwnClaim own : owner.claims().values()) {
+        checkpoints.beginRound();
+        for (OwnClaim own : claims.all()) {
             if (own.session != null && !own.session.received.toList().isEmpty()) {
                 own.session.received.freeze();
                 dirty.add(own);
@@ -210,12 +187,9 @@ final class SessionWriter {
         closed = true;
     }
 
-    /**
-     * Returns the lowest offset of the edge's deliveries that its checkpoint or a live queue still needs. The offsets
-     * in the stored cursors of lagging sessions are not included.
-     */
-    long lowestNeeded() {
-        return Math.min(Math.min(acknowledged.offset(), read.offset()), deliveries.lowestNeeded());
+    /** Returns whether no session depends on this edge, so that its checkpoint may be deleted when it stops. */
+    boolean isVacant() {
+        return claims.isEmpty() && held.isEmpty() && orphans.isEmpty();
     }
 
     /**
@@ -223,14 +197,20 @@ final class SessionWriter {
      * complete, and the tasks that wait for it run.
      *
      * @param checkpoint null if the record was a tombstone
+     * @param roundEnded runs after those tasks if the commit ends a round
      */
-    void confirmed(@Nullable EdgeCheckpoint checkpoint) {
-        boolean isOwn =
-                checkpoint == null ? closed : checkpoint.getRun().equals(run) && checkpoint.getCommit() == commit;
-        List<Runnable> done = committing;
+    void confirmed(@Nullable EdgeCheckpoint checkpoint, Runnable roundEnded) {
+        boolean isOwn = checkpoint == null ? closed : checkpoints.isLatest(checkpoint);
+        Commit done = committing;
         if (isOwn && done != null) {
             committing = null;
-            done.forEach(Runnable::run);
+            done.waiters.forEach(Runnable::run);
+            if (done.endsRound) {
+                roundEnded.run();
+            }
+            if (done.stopped != null) {
+                done.stopped.complete(null);
+            }
             deliveries.outboxes().flush();
             if (roundOver || !dirty.isEmpty() || !entries.isEmpty() || !waiters.isEmpty() || stopping != null) {
                 schedule();
@@ -261,7 +241,7 @@ final class SessionWriter {
             selectForRound();
         }
         for (String client : deliveries.outboxes().takeClientsNeedingCursor()) {
-            OwnClaim own = owner.claims().get(client);
+            OwnClaim own = claims.get(client);
             if (own != null && own.written.cursor.hasQueue() && own.session != null && !own.session.outbox.isEmpty()) {
                 dirty.add(own);
             }
@@ -275,47 +255,27 @@ final class SessionWriter {
         boolean isComplete = dirty.isEmpty();
         if (isComplete) {
             entries.addAll(orphans.takeTombstones());
-            advance(endsRound);
+            checkpoints.advance(endsRound);
         }
         if (endsRound) {
             roundOver = false;
-            beginRound();
-            waiters.add(owner::roundEnded);
+            checkpoints.beginRound();
         }
         CompletableFuture<Void> stopped = isComplete ? stopping : null;
         if (stopped != null) {
             closed = true;
-            waiters.add(() -> stopped.complete(null));
         }
-        entries.add(new SessionLog.Entry(
-                SessionKey.checkpoint(peers.self().value()),
-                closed && owner.isVacant() ? null : Framing.encode(checkpoint())));
+        entries.add(closed && isVacant() ? checkpoints.tombstone() : checkpoints.next(closed));
         log.append(entries);
-        committing = waiters;
+        committing = new Commit(waiters, endsRound, stopped);
         entries = new ArrayList<>();
         waiters = new ArrayList<>();
         bytes = 0;
     }
 
-    private void beginRound() {
-        roundBegin = deliveries.position();
-        deliveries.outboxes().nextRound();
-    }
-
-    private void advance(boolean endsRound) {
-        if (endsRound) {
-            acknowledged = roundBegin;
-        }
-        for (LogPosition candidate : List.of(roundBegin, deliveries.position())) {
-            if (candidate.offset() <= shared.lowestRerouting()) {
-                read = candidate;
-            }
-        }
-    }
-
     private void selectForRound() {
         for (String client : deliveries.outboxes().takeActiveClients()) {
-            OwnClaim own = owner.claims().get(client);
+            OwnClaim own = claims.get(client);
             if (own != null && own.session != null && isOutdated(own.written, own.session.outbox)) {
                 dirty.add(own);
             }
@@ -333,7 +293,7 @@ final class SessionWriter {
             case NONE, WILLS_ONLY -> false;
             case EMPTY_QUEUE -> rewound || outbox.isLagging();
             case CURRENT_QUEUE ->
-                rewound || outbox.isLagging() || (outbox.hasChanged() && roundBegin.offset() <= written.offset);
+                rewound || outbox.isLagging() || (outbox.hasChanged() && checkpoints.roundBegin() <= written.offset);
             case LAGGING_QUEUE -> rewound || outbox.hasChanged();
         };
     }
@@ -353,7 +313,7 @@ final class SessionWriter {
         }
         if (next.stream().anyMatch(entry -> size(entry) > TopicCatalogue.MAX_VALUE_BYTES)) {
             next.removeIf(entry -> entry.value() != null && !entry.key().part().equals(SessionKey.CLAIM));
-            loop.execute(() -> owner.tooLarge(own));
+            loop.execute(() -> own.driver.tooLarge(own));
         }
         entries.addAll(next);
         bytes += next.stream().mapToLong(SessionWriter::size).sum();
@@ -362,18 +322,5 @@ final class SessionWriter {
 
     private static int size(SessionLog.Entry entry) {
         return entry.value() == null ? 0 : entry.value().length;
-    }
-
-    private EdgeCheckpoint checkpoint() {
-        EdgeCheckpoint.Builder checkpoint = EdgeCheckpoint.newBuilder()
-                .setRun(run)
-                .setCommit(++commit)
-                .setStopped(closed)
-                .setAcknowledged(acknowledged.offset())
-                .setAcknowledgedWatermarks(acknowledged.watermarks().toList())
-                .setRead(read.offset())
-                .setReadWatermarks(read.watermarks().toList());
-        shared.describe(checkpoint);
-        return checkpoint.build();
     }
 }

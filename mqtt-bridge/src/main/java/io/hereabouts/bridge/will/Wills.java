@@ -37,7 +37,7 @@ public final class Wills {
         CompletableFuture<Void> publish(ClientWill will);
     }
 
-    /** The interface through which {@link Wills} queries and stores the sessions that its wills belong to. */
+    /** The session that a will belongs to. */
     public interface Owner {
         /**
          * Returns the client's last reported location, or null if there is none.
@@ -46,16 +46,16 @@ public final class Wills {
          *     published about several entities (a gateway), because its location is not that of the entity.
          */
         @Nullable
-        ReportedLocation locationOf(String client, boolean forEntity);
+        ReportedLocation location(boolean forEntity);
 
         /**
          * Stores the client's session, and then runs the task. If another edge has claimed the client id in the
          * meantime, {@link Wills#suspend} is called before the task runs.
          */
-        void whenStored(String client, Runnable task);
+        void whenStored(Runnable task);
 
         /** Reports that a will has been published or dropped, and is to be deleted from the stored session. */
-        void willPublished(String client);
+        void willPublished();
     }
 
     /** The memory limit for the wills of all clients together. */
@@ -82,27 +82,27 @@ public final class Wills {
 
     private static final class Entry {
         final String client;
+        final Owner owner;
         ClientWill will;
         State state = State.CONNECTED;
         long due;
         CompletableFuture<Boolean> wasPublished = NOT_PUBLISHED;
 
-        Entry(String client, ClientWill will) {
+        Entry(String client, Owner owner, ClientWill will) {
             this.client = client;
+            this.owner = owner;
             this.will = will;
         }
     }
 
     private final Publisher publisher;
-    private final Owner owner;
     private final EdgeMetrics metrics;
     private final Map<String, List<Entry>> byClient = new HashMap<>();
     private final Deadlines<Entry> delayed = new Deadlines<>();
     private final SharedBudget memory = new SharedBudget(MAX_BYTES);
 
-    public Wills(Publisher publisher, Owner owner, EdgeMetrics metrics) {
+    public Wills(Publisher publisher, EdgeMetrics metrics) {
         this.publisher = publisher;
-        this.owner = owner;
         this.metrics = metrics;
     }
 
@@ -122,10 +122,10 @@ public final class Wills {
      *
      * @param will null if the CONNECT has no will
      */
-    public void connected(String client, @Nullable ClientWill will) {
+    public void connected(String client, Owner owner, @Nullable ClientWill will) {
         find(client, State.DELAYED).forEach(entry -> setState(entry, State.SUPERSEDED));
         if (will != null) {
-            add(client, will);
+            add(client, owner, will);
         }
     }
 
@@ -160,12 +160,13 @@ public final class Wills {
      */
     public void restore(
             String client,
+            Owner owner,
             ClientWill will,
             CompletableFuture<Boolean> wasPublished,
             long lostAt,
             long sessionExpirySeconds,
             long now) {
-        Entry entry = add(client, will);
+        Entry entry = add(client, owner, will);
         entry.wasPublished = wasPublished;
         schedule(entry, lostAt, sessionExpirySeconds, now);
     }
@@ -238,8 +239,8 @@ public final class Wills {
                 .toList();
     }
 
-    private Entry add(String client, ClientWill will) {
-        Entry entry = new Entry(client, will);
+    private Entry add(String client, Owner owner, ClientWill will) {
+        Entry entry = new Entry(client, owner, will);
         byClient.computeIfAbsent(client, none -> new ArrayList<>(1)).add(entry);
         memory.add(will.user(), will.bytes());
         return entry;
@@ -256,9 +257,9 @@ public final class Wills {
 
     private void confirmAndPublish(Entry entry) {
         // The client's location is copied into the will now, because the location is deleted when the session ends.
-        entry.will = entry.will.at(owner.locationOf(entry.client, Keys.isEntity(entry.will.key())));
+        entry.will = entry.will.at(entry.owner.location(Keys.isEntity(entry.will.key())));
         setState(entry, State.CONFIRMING);
-        owner.whenStored(entry.client, () -> {
+        entry.owner.whenStored(() -> {
             if (entry.state == State.CONFIRMING) {
                 publish(entry);
             }
@@ -271,7 +272,7 @@ public final class Wills {
                 isInKafka -> isInKafka ? CompletableFuture.completedFuture(null) : publisher.publish(entry.will));
         EdgeLoop.watch(published.thenRun(() -> {
             remove(entry);
-            owner.willPublished(entry.client);
+            entry.owner.willPublished();
         }));
     }
 

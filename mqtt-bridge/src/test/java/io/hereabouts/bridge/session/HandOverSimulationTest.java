@@ -157,7 +157,7 @@ class HandOverSimulationTest {
         runUntil(() -> payloads("will").size() == clients.size());
 
         assertThat(kafka.now - diedAt).isBetween(118_000L, 125_000L);
-        assertThat(edges.subList(1, 3)).allMatch(edge -> !edge.sessions.claims.isEmpty());
+        assertThat(edges.subList(1, 3)).allMatch(edge -> !edge.claims.isEmpty());
         settle();
         clients.forEach(this::assertGotEverythingInOrder);
         assertThat(payloads("will")).doesNotHaveDuplicates();
@@ -326,7 +326,6 @@ class HandOverSimulationTest {
     private void disturbPresence(Faults faults) {
         int index = random.nextInt(edges.size());
         SimulatedEdge edge = edges.get(index);
-        SessionCoordinator sessions = edge.sessions;
         if (chance(100)) {
             (chance(2) ? clients.get(0) : chance(4) ? any(clients) : clients.get(1)).connect(edge);
         } else if (chance(1_000)) {
@@ -339,7 +338,7 @@ class HandOverSimulationTest {
             edge.dead = true;
         } else if (faults == Faults.CRASHES_AND_ZOMBIES
                 && chance(5_000)
-                && sessions.claims.keySet().stream().noneMatch(sessions.lifecycle.wills::isPublishing)) {
+                && edge.claims.all().stream().noneMatch(own -> edge.wills.isPublishing(own.client))) {
             edge.pausedUntil = kafka.now + random.nextInt(12_000);
         }
     }
@@ -394,8 +393,7 @@ class HandOverSimulationTest {
     }
 
     private static boolean isHandingOver(SimulatedEdge edge) {
-        return edge.sessions.claims.values().stream()
-                .anyMatch(own -> !own.state().isOwned() || !own.written.state.isOwned());
+        return edge.claims.all().stream().anyMatch(own -> !own.state().isOwned() || !own.written.state.isOwned());
     }
 
     private void restart(int index) {

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Options;
 
 /**
  * A simulated MQTT 5 client with a persistent session. It follows the protocol and records the messages that it
@@ -225,7 +226,7 @@ final class SimulatedClient {
             Subscription plain = Subscription.plain(
                     id, SubscribedFilter.parse(topic), new Subscription.Options(2, false, false, 0, null));
             toEdge(() -> {
-                if (edge.sessions.isCurrent(id, number)) {
+                if (edge.table.isCurrent(id, number)) {
                     var pending = new CompletableFuture<Runnable>();
                     pending.complete(Subscribing.begin(
                             edge.subscriptions,
@@ -238,8 +239,8 @@ final class SimulatedClient {
         }
 
         private void suback(String topic) {
-            edge.sessions.writer.whenStored(Objects.requireNonNull(edge.sessions.claims.get(id)), () -> {
-                if (edge.sessions.isCurrent(id, number)) {
+            edge.writer.whenStored(Objects.requireNonNull(edge.claims.get(id)), () -> {
+                if (edge.table.isCurrent(id, number)) {
                     toClient.add(() -> subscribed.putIfAbsent(topic, kafka.ends()));
                 }
             });
@@ -299,7 +300,7 @@ final class SimulatedClient {
                 unreleased.remove(packet.packetId());
             }
             List<Acknowledgement> acknowledgement = List.of(new Acknowledgement(answer, packet.packetId()));
-            toEdge(() -> edge.sessions.acknowledged(this, acknowledgement));
+            toEdge(() -> edge.sessions.acknowledged(this, acknowledgement, kafka.now));
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -20,6 +21,8 @@ import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.shared.WithoutRerouting;
 import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -54,6 +57,10 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
 
     final EdgeId id;
+    final ClientAttributes table = new ClientAttributes(new ClientLocations(Optional.empty()));
+    final OwnClaims claims;
+    final Wills wills;
+    final SessionWriter writer;
     final SessionCoordinator sessions;
     final Subscriptions subscriptions;
     final Deque<Runnable> loop = new ArrayDeque<>();
@@ -66,6 +73,8 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
     private final SimulatedKafka kafka;
     private final Random random;
     private final DeliveryDispatcher dispatcher;
+    private final Rounds rounds;
+    private final SessionReader reader;
     private final Deque<Runnable> sessionWrites = new ArrayDeque<>();
     private final Deque<Runnable> otherWrites = new ArrayDeque<>();
     private final Deque<Runnable> reads = new ArrayDeque<>();
@@ -82,12 +91,10 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
         this.kafka = kafka;
         this.random = random;
         EdgeConfig config = EdgeConfig.builder(id, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
-                .adoptAfter(Duration.ofSeconds(8))
                 .build();
         Peers peers = new Peers(id, new StoredSessions());
         (random.nextBoolean() ? kafka.sessions : kafka.compactedSessions()).forEach(peers.registry()::apply);
         sessionsRead = kafka.sessions.size();
-        ClientAttributes table = new ClientAttributes(new ClientLocations(Optional.empty()));
         subscriptions = new Subscriptions(id, this, table, List.of(1), 2_000, random.nextLong() >>> 2);
         SharedSubscriptions shared = WithoutRerouting.of(peers, subscriptions, table, this, metrics);
         long end = kafka.log(id.value()).records.size();
@@ -107,27 +114,29 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
                 this,
                 List.of(),
                 new DeliveryDispatcher.Start(start, end));
-        sessions = new SessionCoordinator(
-                peers,
-                new RunId(Long.toHexString(random.nextLong())),
-                loop::add,
-                kafka,
-                metrics,
-                config,
-                table,
-                subscriptions,
-                dispatcher,
-                shared,
-                will -> write(
-                        will.publication().getTopic(),
-                        1,
-                        will.publication().getPublicationId(),
-                        will.publication().getPublisher()),
-                (user, key, publicationId, notBefore) -> isStored(publicationId),
-                List.of(),
-                entries -> entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry))),
-                () -> false);
-        sessions.recover();
+
+        RunId run = new RunId(Long.toHexString(random.nextLong()));
+        SessionLog log = entries -> entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry)));
+        PublicationLookup lookup = (user, key, publicationId, notBefore) -> isStored(publicationId);
+        StoredSessions registry = peers.registry();
+        claims = new OwnClaims(peers, run, kafka);
+        wills = new Wills(this::publish, metrics);
+        var held = new HeldInterests(peers, kafka, subscriptions);
+        var orphans = new OrphanedPages(id, run, dispatcher.outboxes().orphans());
+        var checkpoints = new Checkpoints(peers, run, dispatcher, shared);
+        var encoder = new SessionEncoder(table, subscriptions, dispatcher, wills, registry);
+        writer = new SessionWriter(loop::add, kafka, log, claims, encoder, dispatcher, checkpoints, orphans, held);
+        var lifecycle = new SessionLifecycle(
+                peers, loop::add, kafka, metrics, table, subscriptions, dispatcher, List.of(), wills, lookup, writer);
+        var handOver = new HandOver(peers, kafka, metrics, claims, lifecycle, wills, held, writer);
+        Duration timeout = config.edgeSettings().publishTimeout();
+        var connects = new Connects(
+                claims, handOver, lifecycle, wills, writer, registry, subscriptions, kafka, timeout, () -> false);
+        var transfer = new SessionTransfer(registry, claims, writer, subscriptions.table(), dispatcher);
+        sessions = new SessionCoordinator(claims, lifecycle, handOver, connects, transfer, orphans, table, metrics);
+        rounds = new Rounds(peers, sessions, writer, checkpoints, new Adoption(peers, kafka, Duration.ofSeconds(8)));
+        reader = new SessionReader(peers, sessions, writer, rounds, held, transfer);
+        reader.recover();
         kafka.interests.stream()
                 .filter(left -> left.edge().equals(id) && !requested.contains(left))
                 .forEach(this::withdraw);
@@ -152,7 +161,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
             case 3 -> {
                 for (int i = random.nextInt(30); i > 0 && sessionsRead < kafka.sessions.size(); i--) {
                     var record = kafka.sessions.get(sessionsRead++);
-                    loop.add(() -> sessions.read(record));
+                    loop.add(() -> reader.read(record));
                 }
             }
             case 4 -> loop.add(this::consume);
@@ -172,13 +181,14 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
             tickAt = kafka.now + EdgeLoop.TICK.toMillis();
             subscriptions.tick(kafka.now);
             sessions.tick();
+            dispatcher.catchUp();
         }
         if (kafka.now >= roundAt) {
             roundAt = kafka.now + Peers.ROUND.toMillis();
-            sessions.endRound();
+            rounds.end();
         }
         if (draining && stopped == null && sessions.isDrained()) {
-            stopped = sessions.writer.stop().thenRun(() -> dead = true);
+            stopped = writer.stop().thenRun(() -> dead = true);
         }
     }
 
@@ -231,6 +241,11 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
             loop.add(() -> written.complete(null));
         });
         return written;
+    }
+
+    private CompletableFuture<Void> publish(ClientWill will) {
+        var publication = will.publication();
+        return write(publication.getTopic(), 1, publication.getPublicationId(), publication.getPublisher());
     }
 
     private CompletableFuture<Boolean> isStored(String publicationId) {

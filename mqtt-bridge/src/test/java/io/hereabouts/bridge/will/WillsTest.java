@@ -26,29 +26,28 @@ class WillsTest implements Wills.Owner {
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final CompletableFuture<Void> kafka = new CompletableFuture<>();
     private final List<ClientWill> published = new ArrayList<>();
-    private final List<String> notified = new ArrayList<>();
     private final Wills wills = new Wills(
             will -> {
                 published.add(will);
                 return kafka;
             },
-            this,
             new EdgeMetrics(EdgeId.of("e"), meters));
     private Executor commits = Runnable::run;
+    private int notifications;
 
     @Override
-    public @Nullable ReportedLocation locationOf(String client, boolean forEntity) {
+    public @Nullable ReportedLocation location(boolean forEntity) {
         return null;
     }
 
     @Override
-    public void whenStored(String client, Runnable task) {
+    public void whenStored(Runnable task) {
         commits.execute(task);
     }
 
     @Override
-    public void willPublished(String client) {
-        notified.add(client);
+    public void willPublished() {
+        notifications++;
     }
 
     @Test
@@ -56,7 +55,7 @@ class WillsTest implements Wills.Owner {
         List<Runnable> commit = new ArrayList<>();
         commits = commit::add;
         for (String client : List.of("stays", "moves")) {
-            wills.connected(client, will(client, 0));
+            wills.connected(client, this, will(client, 0));
             wills.lost(client, 0, 0);
         }
 
@@ -74,7 +73,7 @@ class WillsTest implements Wills.Owner {
     @Test
     void shouldPublishOnceWhenTheConnectionIsLostAndKeepTheWillUntilKafkaHasIt() {
         ClientWill will = will("w", 0);
-        wills.connected("c", will);
+        wills.connected("c", this, will);
         wills.tick(Long.MAX_VALUE);
         assertThat(published).isEmpty();
 
@@ -87,7 +86,7 @@ class WillsTest implements Wills.Owner {
         assertThat(wills.hasCapacity(will)).isFalse();
 
         kafka.complete(null);
-        assertThat(notified).containsExactly("c");
+        assertThat(notifications).isOne();
         assertThat(wills.of("c")).isEmpty();
         assertThat(wills.isPublishing("c")).isFalse();
         assertThat(wills.hasCapacity(will)).isTrue();
@@ -96,7 +95,7 @@ class WillsTest implements Wills.Owner {
     @ParameterizedTest
     @CsvSource({"30, 4294967295, 31000", "30, 10, 11000", "4294967295, 4294967295, 4294967296000"})
     void shouldWaitForTheDelayButNotLongerThanTheSession(long delay, long sessionExpiry, long due) {
-        wills.connected("c", will("w", delay));
+        wills.connected("c", this, will("w", delay));
         wills.lost("c", sessionExpiry, 1_000);
 
         wills.tick(due - 1);
@@ -107,7 +106,7 @@ class WillsTest implements Wills.Owner {
 
     @Test
     void shouldPublishADelayedWillWhenTheSessionEnds() {
-        wills.connected("c", will("w", 30));
+        wills.connected("c", this, will("w", 30));
         wills.lost("c", FOREVER, 1_000);
 
         wills.sessionEnded("c");
@@ -118,9 +117,9 @@ class WillsTest implements Wills.Owner {
     @Test
     void shouldKeepADelayedWillIfTheNextConnectionIsRefused() {
         ClientWill first = will("first", 30);
-        wills.connected("c", first);
+        wills.connected("c", this, first);
         wills.lost("c", FOREVER, 0);
-        wills.connected("c", will("second", 0));
+        wills.connected("c", this, will("second", 0));
         wills.refused("c");
 
         wills.tick(30_000);
@@ -130,12 +129,13 @@ class WillsTest implements Wills.Owner {
 
     @Test
     void shouldDiscardItAtADisconnectARefusalOrAReturnInTime() {
-        List.of("disconnected", "refused", "returned").forEach(client -> wills.connected(client, will(client, 30)));
+        List.of("disconnected", "refused", "returned")
+                .forEach(client -> wills.connected(client, this, will(client, 30)));
 
         wills.disconnected("disconnected");
         wills.refused("refused");
         wills.lost("returned", FOREVER, 0);
-        wills.connected("returned", null);
+        wills.connected("returned", this, null);
         wills.accepted("returned");
         wills.tick(Long.MAX_VALUE);
 
@@ -150,11 +150,11 @@ class WillsTest implements Wills.Owner {
 
     @Test
     void shouldPublishItIfTheClientReturnsTooLateAndKeepTheNewOneApart() {
-        wills.connected("c", will("old", 30));
+        wills.connected("c", this, will("old", 30));
         wills.lost("c", FOREVER, 0);
 
         wills.publishIfDue("c", 30_000);
-        wills.connected("c", will("new", 0));
+        wills.connected("c", this, will("new", 0));
         kafka.complete(null);
 
         assertThat(published).containsExactly(will("old", 30));
@@ -163,10 +163,13 @@ class WillsTest implements Wills.Owner {
 
     @Test
     void shouldCountTheDelayOfARestoredWillFromTheLossOfItsConnection() {
-        wills.restore("overdue", will("overdue", 5), CompletableFuture.completedFuture(false), 0, FOREVER, 10_000);
-        wills.restore("waiting", will("waiting", 30), CompletableFuture.completedFuture(false), 0, FOREVER, 10_000);
+        wills.restore(
+                "overdue", this, will("overdue", 5), CompletableFuture.completedFuture(false), 0, FOREVER, 10_000);
+        wills.restore(
+                "waiting", this, will("waiting", 30), CompletableFuture.completedFuture(false), 0, FOREVER, 10_000);
         wills.restore(
                 "ahead",
+                this,
                 will("of a clock that is ahead", 0),
                 CompletableFuture.completedFuture(false),
                 11_000,
@@ -180,7 +183,7 @@ class WillsTest implements Wills.Owner {
 
     @Test
     void shouldLeaveADelayedWillToTheEdgeThatTakesTheSession() {
-        wills.connected("c", will("w", 30));
+        wills.connected("c", this, will("w", 30));
         wills.lost("c", FOREVER, 0);
 
         wills.suspend("c");
@@ -195,7 +198,7 @@ class WillsTest implements Wills.Owner {
     @Test
     void shouldLeaveMemoryToTheWillsOfOtherUsers() {
         for (int i = 0; wills.hasCapacity(willOf("greedy")); i++) {
-            wills.connected("c" + i, willOf("greedy"));
+            wills.connected("c" + i, this, willOf("greedy"));
         }
         assertThat(wills.hasCapacity(willOf("other"))).isTrue();
         wills.disconnected("c0");

@@ -1,0 +1,73 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.runtime.Peers;
+import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.schemas.kafka.SessionKey;
+import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Applies the records of the Kafka topic {@code sessions}. A checkpoint of this edge completes a commit, and a record
+ * about a client may allow the next step for that client. Performs no I/O. Confined to the edge loop.
+ */
+final class SessionReader {
+
+    private final Peers peers;
+    private final SessionCoordinator coordinator;
+    private final SessionWriter writer;
+    private final Rounds rounds;
+    private final HeldInterests held;
+    private final SessionTransfer transfer;
+
+    SessionReader(
+            Peers peers,
+            SessionCoordinator coordinator,
+            SessionWriter writer,
+            Rounds rounds,
+            HeldInterests held,
+            SessionTransfer transfer) {
+        this.peers = peers;
+        this.coordinator = coordinator;
+        this.writer = writer;
+        this.rounds = rounds;
+        this.held = held;
+        this.transfer = transfer;
+    }
+
+    /**
+     * Restores the sessions that this edge had before its restart. Must be called before any client connects and before
+     * {@link #read}, and after the {@link SessionStore} has been read to its end.
+     */
+    void recover() {
+        List.copyOf(peers.registry().clients()).forEach(coordinator::recover);
+        writer.schedule();
+    }
+
+    void read(ConsumerRecord<byte[], byte[]> record) {
+        SessionKey key = peers.registry().apply(record).orElse(null);
+        if (key == null) {
+            return;
+        }
+        if (key.isCheckpoint()) {
+            peers.heard(key.claim());
+            if (key.claim().equals(peers.self().value())) {
+                writer.confirmed(peers.checkpoint(peers.self().value()).orElse(null), rounds::ended);
+            } else if (!peers.isResponsive(key.claim())) {
+                coordinator.advanceAcquiring();
+            }
+            return;
+        }
+        // A zombie edge may have written parts of a session after the new owner deleted the zombie's claim. Nobody else
+        // would delete these records, so they are deleted here.
+        if (record.value() != null || key.part().equals(SessionKey.CLAIM)) {
+            peers.registry()
+                    .find(key.client(), key.claim())
+                    .filter(StoredClaim::isOrphan)
+                    .ifPresent(
+                            orphan -> (record.value() == null ? orphan.keys() : List.of(key)).forEach(writer::delete));
+        }
+        coordinator.advance(key.client());
+        held.update(key.client());
+        transfer.changed(key.client());
+    }
+}
