@@ -1,6 +1,13 @@
 package io.hereabouts.bridge.hivemq;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import com.codahale.metrics.MetricRegistry;
+import com.google.common.reflect.Reflection;
+import com.google.inject.Injector;
+import com.hivemq.bootstrap.NettyShutdownHook;
+import com.hivemq.common.shutdown.ShutdownHooks;
 import com.hivemq.configuration.service.FullConfigurationService;
 import com.hivemq.configuration.service.InternalConfigurations;
 import com.hivemq.embedded.EmbeddedHiveMQ;
@@ -12,7 +19,9 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EventLoopBarrier;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -20,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -121,6 +131,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         var broker = new EmbeddedBroker(hivemq, listeners.host());
         try {
             hivemq.start().get();
+            shortenQuietPeriod(hivemq);
             return broker;
         } catch (ExecutionException e) {
             broker.close();
@@ -129,6 +140,26 @@ public final class EmbeddedBroker implements AutoCloseable {
         } catch (InterruptedException e) {
             broker.close();
             throw e;
+        }
+    }
+
+    /**
+     * Makes HiveMQ stop Netty's event loops after they have been idle for {@link #GRACE_MILLIS}, and not for two
+     * seconds. The edge has drained its connections by then. HiveMQ's shutdown hook calls only
+     * {@code shutdownGracefully} on the two groups.
+     */
+    private static void shortenQuietPeriod(EmbeddedHiveMQ hivemq) {
+        Injector injector = (Injector) Fields.get(hivemq, "hiveMQServer", "injector");
+        Object hook = injector.getInstance(ShutdownHooks.class).getShutdownHooks().values().stream()
+                .filter(NettyShutdownHook.class::isInstance)
+                .findAny()
+                .orElseThrow();
+        long timeoutMillis = SECONDS.toMillis(InternalConfigurations.EVENT_LOOP_GROUP_SHUTDOWN_TIMEOUT_SEC);
+        for (String field : List.of("bossGroup", "workerGroup")) {
+            EventLoopGroup group = (EventLoopGroup) Fields.get(hook, field);
+            InvocationHandler shutDown =
+                    (proxy, method, arguments) -> group.shutdownGracefully(GRACE_MILLIS, timeoutMillis, MILLISECONDS);
+            Fields.set(hook, field, Reflection.newProxy(EventLoopGroup.class, shutDown));
         }
     }
 
