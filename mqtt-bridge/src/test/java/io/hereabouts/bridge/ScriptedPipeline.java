@@ -75,6 +75,8 @@ final class ScriptedPipeline implements AutoCloseable {
         this.producer = new KafkaProducer<>(kafka.producer("scripted-pipeline"));
         Map<String, Object> settings = kafka.consumer("scripted-pipeline");
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, topics.routerGroup());
+        // The wait is short because closing a consumer waits for its pending fetch.
+        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 100);
         this.consumer = new KafkaConsumer<>(settings);
         List<TopicPartition> all = new ArrayList<>();
         for (String topic : List.of(topics.interests(), topics.publications())) {

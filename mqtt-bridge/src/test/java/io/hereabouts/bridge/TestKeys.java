@@ -1,21 +1,33 @@
 package io.hereabouts.bridge;
 
 import io.hereabouts.bridge.config.Listeners.Store;
-import io.hereabouts.testkit.process.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
-import java.util.List;
+import java.util.Date;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Creates keys and self-signed certificates with the JDK's keytool. */
+/** Creates keys and self-signed certificates with Bouncy Castle, which HiveMQ brings along. */
 public final class TestKeys {
 
     /**
@@ -33,56 +45,53 @@ public final class TestKeys {
      * Creates a key store with a key and a certificate for this common name. The certificate is valid for localhost.
      */
     public Store make(String commonName) {
-        Path file = directory.resolve(commonName + ".p12");
+        var name = new X500Name("O=Test,CN=" + commonName);
+        var hosts = new GeneralNames(new GeneralName[] {
+            new GeneralName(GeneralName.dNSName, "localhost"), new GeneralName(GeneralName.iPAddress, "127.0.0.1")
+        });
+        Date from = Date.from(Instant.now().minus(Duration.ofDays(1)));
+        Date until = Date.from(Instant.now().plus(Duration.ofDays(1)));
         try {
-            Path password = Files.writeString(directory.resolve("password"), PASSWORD);
-            Command.run(List.of(
-                            Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                    .toString(),
-                            "-J-Dfile.encoding=UTF-8",
-                            "-J-Dsun.jnu.encoding=UTF-8",
-                            "-genkeypair",
-                            "-alias",
-                            "key",
-                            "-keyalg",
-                            "EC",
-                            "-groupname",
-                            "secp256r1",
-                            "-dname",
-                            "CN=" + commonName + ",O=Test",
-                            "-ext",
-                            "san=dns:localhost,ip:127.0.0.1",
-                            "-validity",
-                            "30",
-                            "-storetype",
-                            "PKCS12",
-                            "-keystore",
-                            file.toString(),
-                            "-storepass:file",
-                            password.toString()))
-                    .requireSuccess();
-        } catch (IOException e) {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(256);
+            KeyPair pair = generator.generateKeyPair();
+            var signed = new JcaX509v3CertificateBuilder(name, BigInteger.ONE, from, until, name, pair.getPublic())
+                    .addExtension(Extension.subjectAlternativeName, false, hosts)
+                    .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()));
+            Certificate[] chain = {new JcaX509CertificateConverter().getCertificate(signed)};
+            KeyStore keys = emptyStore();
+            keys.setKeyEntry("key", pair.getPrivate(), PASSWORD.toCharArray(), chain);
+            return write(commonName, keys);
+        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException(e);
         }
-        return new Store(file, PASSWORD);
     }
 
     /** Creates a trust store that contains only the certificates of the given stores. */
     public Store trusting(String name, Store... others) {
         try {
-            KeyStore trust = KeyStore.getInstance("PKCS12");
-            trust.load(null, null);
+            KeyStore trust = emptyStore();
             for (Store other : others) {
                 trust.setCertificateEntry(other.file().getFileName().toString(), certificate(other));
             }
-            Path file = directory.resolve(name + ".p12");
-            try (OutputStream out = Files.newOutputStream(file)) {
-                trust.store(out, PASSWORD.toCharArray());
-            }
-            return new Store(file, PASSWORD);
+            return write(name, trust);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        return store;
+    }
+
+    private Store write(String name, KeyStore store) throws IOException, GeneralSecurityException {
+        Path file = directory.resolve(name + ".p12");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            store.store(out, PASSWORD.toCharArray());
+        }
+        return new Store(file, PASSWORD);
     }
 
     /** Writes the store's certificate to a PEM file, the format that Mosquitto's clients need, and returns the path. */
