@@ -9,11 +9,9 @@ import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.geofence.Area;
-import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests the conditions that routers leave to the edge. The subscriber must be inside the message's geofence
- * (GeoBroker's producer check). The message must also pass the subscription's geofence and content filter (the consumer
- * check).
+ * Tests messages against the {@link Conditions} that routers leave to the edge. The subscriber must be inside the
+ * message's geofence (GeoBroker's producer check). The message must also pass the subscription's geofence and content
+ * filter (the consumer check).
  *
  * <p>The CPU time for polygons and content filters is charged to the subscriber. If a client exceeds its
  * {@linkplain CpuQuotas quota}, its session is aborted, so that the client neither delays other clients nor misses
@@ -62,6 +60,31 @@ final class ExactTests {
         }
     }
 
+    /** Counts the content filters that cannot be evaluated. Delivery needs no other reason for a result. */
+    private final class FilterFailures implements Conditions.Findings {
+        @Override
+        public boolean wantsAll() {
+            return false;
+        }
+
+        @Override
+        public void messageGeofence(Containment ofSubscriber) {}
+
+        @Override
+        public void geofence(Containment ofMessage) {}
+
+        @Override
+        public void movingStage(Containment ofMessage) {}
+
+        @Override
+        public void contentFilter(ContentFilter filter, ContentFilter.Verdict verdict) {
+            if (verdict == ContentFilter.Verdict.FAILED) {
+                metrics.filterFailed();
+            }
+        }
+    }
+
+    private final Conditions.Findings findings = new FilterFailures();
     private final SubscriptionTable table;
     private final ClientAttributes sessions;
     private final EdgeMetrics metrics;
@@ -79,47 +102,33 @@ final class ExactTests {
         this.quotas = quotas;
     }
 
-    /**
-     * Returns whether the client is inside the message's geofence. Always true if the message has no geofence, or if
-     * the client is a field edge, which tests its own clients.
-     */
-    boolean isInside(String client, Message message) {
-        return message.geofence() == null
-                || UplinkProtocol.isFieldEdge(client)
-                || table.locations().isInside(client, message.geofence());
+    /** Returns whether the client is inside the geofence of a message; always true if that is null. */
+    boolean isInside(String client, @Nullable Area geofence) {
+        return geofence == null || Conditions.isInside(client, table.locations().of(client), geofence, findings);
     }
 
     /** Returns whether the message is inside the subscription's geofence and passes its content filter. */
     boolean meetsConstraint(Subscription subscription, Message message) {
-        Constraint constraint = subscription.constraint();
-        Area area = table.areaOf(subscription);
-        Location location = message.location();
-        if (constraint.isFenced() && (area == null || location == null)) {
+        if (!(subscription.constraint() instanceof Constraint.TestedAtEdge constraint)) {
+            return true;
+        }
+        Conditions conditions = Conditions.of(subscription, table);
+        if (constraint.isFenced() && (message.location() == null || conditions.lackArea())) {
+            // The message cannot pass, so the client is not charged for a test.
             return false;
         }
-        if (constraint.contentFilter() == null && (area == null || area.isCheap())) {
-            return covers(area, location);
-        }
-        return meetsConstraint(subscription, message, area);
+        BooleanSupplier test = () -> conditions.areMet(message.location(), () -> content(message), findings);
+        return conditions.areCheap() ? test.getAsBoolean() : runWithinQuota(subscription, message, test);
     }
 
     /** Returns whether the message passes the subscription's content filter. The geofence is not tested. */
     boolean passesContentFilter(Subscription subscription, Message message) {
-        return subscription.constraint().contentFilter() == null || meetsConstraint(subscription, message, null);
-    }
-
-    private boolean meetsConstraint(Subscription subscription, Message message, @Nullable Area area) {
-        select(message);
-        ContentFilter filter = subscription.constraint().contentFilter();
-        if (filter != null) {
-            content(message).prepare(filter);
+        if (subscription.constraint().contentFilter() == null) {
+            return true;
         }
+        Conditions conditions = Conditions.of(subscription, table);
         return runWithinQuota(
-                subscription.client(),
-                subscription.options().qos(),
-                message,
-                filter == null ? 0 : content(message).worstCaseNanos(filter),
-                () -> covers(area, message.location()) && isTrue(filter, message));
+                subscription, message, () -> conditions.passesContentFilter(() -> content(message), findings));
     }
 
     /**
@@ -132,6 +141,16 @@ final class ExactTests {
             detection.run();
             return true;
         });
+    }
+
+    private boolean runWithinQuota(Subscription subscription, Message message, BooleanSupplier test) {
+        select(message);
+        ContentFilter filter = subscription.constraint().contentFilter();
+        if (filter != null) {
+            content(message).prepare(filter);
+        }
+        long estimate = filter == null ? 0 : content(message).worstCaseNanos(filter);
+        return runWithinQuota(subscription.client(), subscription.options().qos(), message, estimate, test);
     }
 
     /**
@@ -199,21 +218,6 @@ final class ExactTests {
                             + USER_NANOS_PER_BYTE * content(message).size());
         }
         return account;
-    }
-
-    private static boolean covers(@Nullable Area area, @Nullable Location location) {
-        return area == null || (location != null && area.covers(location));
-    }
-
-    private boolean isTrue(@Nullable ContentFilter filter, Message message) {
-        if (filter == null) {
-            return true;
-        }
-        ContentFilter.Verdict verdict = content(message).test(filter);
-        if (verdict == ContentFilter.Verdict.FAILED) {
-            metrics.filterFailed();
-        }
-        return verdict == ContentFilter.Verdict.TRUE;
     }
 
     private ContentFilter.Input content(Message message) {

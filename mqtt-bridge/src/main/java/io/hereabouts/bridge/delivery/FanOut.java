@@ -7,6 +7,7 @@ import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the clients that receive a publication, given the neighborhoods and regions that a router has matched. Each
@@ -224,7 +226,12 @@ public final class FanOut {
 
     /** Returns whether the client is now inside the message's geofence. Always true if the message has no geofence. */
     public boolean isInside(String client, Message message) {
-        return tests.isInside(client, message);
+        return isInside(client, message.geofence());
+    }
+
+    /** Like {@link #isInside(String, Message)}, for a message with this geofence; null for none. */
+    public boolean isInside(String client, @Nullable Area geofence) {
+        return tests.isInside(client, geofence);
     }
 
     public Events events() {
@@ -258,8 +265,16 @@ public final class FanOut {
 
     private List<Subscription> ofChosenMember(List<Subscription> members, Message message) {
         String key = message.hasEntity() ? message.key() : message.publication().getPublicationId();
-        List<String> clients = members.stream().map(Subscription::client).toList();
-        String chosen = Rendezvous.choose(clients, Rendezvous.hash(key), Rendezvous::hash, sessions::isConnected);
+        String chosen = chooseMember(members.stream().map(Subscription::client).toList(), key);
         return members.stream().filter(member -> member.client().equals(chosen)).toList();
+    }
+
+    /**
+     * Chooses the member of a shared subscription that gets a message. Returns null if there are no clients.
+     *
+     * @param key the message's entity id, or else its publication id
+     */
+    public @Nullable String chooseMember(List<String> clients, String key) {
+        return Rendezvous.choose(clients, Rendezvous.hash(key), Rendezvous::hash, sessions::isConnected);
     }
 }

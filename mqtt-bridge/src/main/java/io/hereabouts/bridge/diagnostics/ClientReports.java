@@ -215,10 +215,10 @@ public final class ClientReports {
                 continue;
             }
             // Each subscription gets its own task, so that the edge loop serves other clients in between.
-            Future<Optional<List<Supplier<Step>>>> prepared = loop.query(() ->
+            Future<Optional<Supplier<List<Step>>>> prepared = loop.query(() ->
                     Optional.ofNullable(table.get(each.key())).map(present -> checks.prepare(present, loop.now())));
             Futures.await(prepared, TIMEOUT, "check a publication")
-                    .map(steps -> steps.stream().map(Supplier::get).toList())
+                    .map(Supplier::get)
                     .ifPresent(steps -> paths.add(SubscriptionChecks.of(each, subscriptions.edge(), steps)));
         }
         return paths;

@@ -80,12 +80,6 @@ public final class ClientLocations {
         return found == null || (forEntity && found.isGateway()) ? null : found.reported();
     }
 
-    /** Returns whether the client has a current location, and the area covers that location. */
-    public boolean isInside(String client, Area area) {
-        Location location = index.get(client);
-        return location != null && area.covers(location);
-    }
-
     /**
      * Returns the clients that may be inside the area, or empty if the search exceeds the limit; see
      * {@link LocationIndex#candidates}.
