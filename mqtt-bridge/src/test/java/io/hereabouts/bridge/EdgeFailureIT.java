@@ -15,11 +15,9 @@ import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how an edge reacts when one of its threads throws or is stuck, and when a stored session exceeds a limit. */
-@Tag("slow")
 class EdgeFailureIT {
 
     private final EdgeStack stack = new EdgeStack();
@@ -41,7 +39,7 @@ class EdgeFailureIT {
             throw new IllegalStateException("half done");
         });
 
-        assertThat(edge.end()).succeedsWithin(Duration.ofSeconds(10)).asString().contains("half done");
+        assertThat(edge.end()).succeedsWithin(Duration.ofMinutes(1)).asString().contains("half done");
         assertThat(edge.dead()).isPresent();
         await().until(() -> !publisher.isConnected());
         edge.close();

@@ -1,5 +1,8 @@
 package io.hereabouts.bridge;
 
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
@@ -16,12 +19,14 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,18 +38,28 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fixture that starts edges and clients for one test. The Kafka broker is usually shared with other tests, but each
- * stack has its own Kafka topics.
+ * A fixture that starts edges and clients. The Kafka broker is usually shared with other tests, but each stack has its
+ * own Kafka topics. The tests of a class can share a stack and its edge, if they call {@link #reset} after each test.
  */
 final class EdgeStack implements AutoCloseable {
+
+    static {
+        // Most conditions hold after a few milliseconds, but on a busy machine they can take many seconds.
+        Awaitility.setDefaultPollInterval((polls, previous) -> Duration.ofMillis(Math.min(10L * polls, 100)));
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(30));
+    }
 
     final KafkaConnection kafka;
     final TopicCatalogue topics;
     final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final Deque<Runnable> closers = new ArrayDeque<>();
+    private final List<MqttTestClient> clients = new ArrayList<>();
+    private final Map<Counter, Double> countsAtReset = new HashMap<>();
+    private @Nullable ScriptedPipeline pipeline;
 
     EdgeStack() {
         this(TestKafka.shared());
@@ -67,9 +82,12 @@ final class EdgeStack implements AutoCloseable {
         }
     }
 
+    /** Returns the stack's resolver and router, and starts them at the first call. */
     ScriptedPipeline pipeline() {
-        ScriptedPipeline pipeline = new ScriptedPipeline(kafka, topics);
-        closers.push(pipeline::close);
+        if (pipeline == null) {
+            pipeline = new ScriptedPipeline(kafka, topics);
+            closers.push(pipeline::close);
+        }
         return pipeline;
     }
 
@@ -93,8 +111,36 @@ final class EdgeStack implements AutoCloseable {
 
     MqttTestClient client(Edge edge, String id) {
         MqttTestClient client = MqttTestClient.connected(edge.port(), id);
-        closers.push(client::close);
+        clients.add(client);
         return client;
+    }
+
+    /**
+     * Prepares the stack for the next test: disconnects the clients, ends all sessions, resets the pipeline, and lets
+     * {@link #count} begin at zero. Retained messages and the records in Kafka remain.
+     */
+    void reset(Edge edge) {
+        closeClients();
+        pipeline().reset();
+        try (MqttTestClient last = MqttTestClient.connected(edge.port(), "reset")) {
+            // The edge sends this SUBACK only after it has read all earlier deliveries.
+            last.subscribe("reset", MqttQos.AT_MOST_ONCE);
+        }
+        for (String key : sessionKeys(SessionKey.CLAIM)) {
+            MqttTestClient.connected(edge.port(), key.substring(0, key.indexOf('\0')))
+                    .close();
+        }
+        await().until(() -> pipeline().interests().isEmpty() && subscriptions().isEmpty());
+        for (Meter meter : registry.getMeters()) {
+            if (meter instanceof Counter counter) {
+                countsAtReset.put(counter, counter.count());
+            }
+        }
+    }
+
+    private void closeClients() {
+        clients.forEach(MqttTestClient::close);
+        clients.clear();
     }
 
     /** Returns a descriptor with one stage that selects detectors by the given reference. */
@@ -112,9 +158,10 @@ final class EdgeStack implements AutoCloseable {
         }
     }
 
+    /** Returns the sum of the matching counters of all edges, since the last {@link #reset}. */
     double count(String name, String... tags) {
         return registry.find(name).tags(tags).counters().stream()
-                .mapToDouble(Counter::count)
+                .mapToDouble(counter -> counter.count() - countsAtReset.getOrDefault(counter, 0.0))
                 .sum();
     }
 
@@ -187,6 +234,7 @@ final class EdgeStack implements AutoCloseable {
 
     @Override
     public void close() {
+        closeClients();
         while (!closers.isEmpty()) {
             closers.pop().run();
         }

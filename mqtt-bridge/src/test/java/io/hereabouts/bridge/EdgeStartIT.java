@@ -52,6 +52,10 @@ class EdgeStartIT {
                             stack.table(stack.topics.interests()).keySet())
                     .hasSize(2)
                     .allMatch(key -> key.endsWith("|some.e1") || key.endsWith("|e12")));
+            edge.close();
+            assertThat(stack.table(stack.topics.edges()))
+                    .as("the lease of an edge without sessions")
+                    .isEmpty();
         }
     }
 

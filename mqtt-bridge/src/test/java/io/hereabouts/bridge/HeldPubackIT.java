@@ -5,32 +5,41 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.testkit.kafka.KafkaProxy;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how an edge handles further packets from a client while the client's PUBACKs are delayed because Kafka is down.
+ * Tests how an edge handles further packets from a client while the client's PUBACKs are delayed because Kafka does not answer.
  */
-@Tag("slow")
 class HeldPubackIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
 
     @Test
-    void shouldHonourADisconnectAndLeaveAPublishToBeSentAgain() {
-        TestKafka kafka = TestKafka.start();
-        try (EdgeStack stack = new EdgeStack(kafka)) {
+    void shouldHonourADisconnectAndLeaveAPublishToBeSentAgain() throws IOException {
+        TestKafka kafka = TestKafka.shared();
+        var answering = new AtomicBoolean(true);
+        KafkaProxy.Interceptor unlessSilent = (request, connection) -> {
+            if (answering.get()) {
+                connection.forward(request);
+            }
+        };
+        try (KafkaProxy proxy = KafkaProxy.before(kafka, unlessSilent);
+                EdgeStack stack = new EdgeStack(kafka, KafkaConnection.to(proxy.bootstrapServers()))) {
             Edge edge = stack.edge("e", b -> EdgeStack.waitingForKafka(b, Duration.ofSeconds(5)));
             MqttTestClient leaves = withWill(edge, "leaves");
             MqttTestClient leavesAnEntity = withWill(edge, "leaves an entity", "entity", "x");
             MqttTestClient wantsItsWill = withWill(edge, "wants its will");
             MqttTestClient stays = withWill(edge, "stays");
-            kafka.close();
+            answering.set(false);
             for (MqttTestClient client : List.of(leaves, leavesAnEntity, wantsItsWill, stays)) {
                 var unused = client.async().publish(MqttPackets.message("t", QOS_1, "waits for Kafka"));
             }
@@ -57,6 +66,10 @@ class HeldPubackIT {
                         .as("sessions that outlive their connections")
                         .isEqualTo(3);
             });
+
+            // Otherwise the edge would wait for Kafka when it stops.
+            answering.set(true);
+            proxy.disconnect();
         }
     }
 

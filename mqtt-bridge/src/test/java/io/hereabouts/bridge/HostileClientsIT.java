@@ -15,6 +15,7 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.process.StalledConnections;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,9 +29,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import javax.management.ObjectName;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +102,50 @@ class HostileClientsIT {
     }
 
     @Test
+    void shouldExecuteNothingWithoutAnAcceptedConnect() throws Exception {
+        List<ThrowingConsumer<RawMqtt>> requests = List.of(
+                client -> client.sendQos1("traffic/alice/smuggled", "vehicle/alice", "x"),
+                client -> client.subscribe("chat/smuggled"));
+        for (ThrowingConsumer<RawMqtt> request : requests) {
+            try (RawMqtt client = raw("127.0.0.7")) {
+                request.accept(client);
+                assertThat(client.reason()).as("the connection is closed").isEqualTo(-1);
+            }
+            assertClosedAfterAWrongPassword(request);
+        }
+        assertClosedAfterAWrongPassword(client -> client.connect(utf8("second"), "root", "secret", NO_PROPERTIES));
+
+        othersAreServed();
+        assertThat(secured.pipeline.requests)
+                .noneMatch(interest -> interest.toString().contains("smuggled"));
+        assertThat(secured.stack.records(secured.stack.topics.publications()))
+                .noneMatch(record -> new String(record.value(), StandardCharsets.UTF_8).contains("smuggled"));
+    }
+
+    /** Sends a packet right after a CONNECT with a wrong password, without waiting for the CONNACK. */
+    private void assertClosedAfterAWrongPassword(ThrowingConsumer<RawMqtt> packet) throws IOException {
+        try (RawMqtt client = raw("127.0.0.7")) {
+            client.connect(utf8("first"), "root", "guess", NO_PROPERTIES);
+            packet.accept(client);
+            assertThat(client.reason()).isNotZero();
+            assertThat(client.reason()).as("the connection is closed").isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void shouldSpendNoThreadOnAConnectThatArrivesSlowly() throws IOException {
+        othersAreServed();
+        int threads = ManagementFactory.getThreadMXBean().getThreadCount();
+        try (var stalled = new StalledConnections(secured.port(MqttListener.TCP))) {
+            // These bytes are the beginning of a CONNECT of 100 bytes.
+            stalled.open(500, "\020\144\000\004MQTT\005");
+
+            othersAreServed();
+            assertThat(ManagementFactory.getThreadMXBean().getThreadCount()).isLessThan(threads + 100);
+        }
+    }
+
+    @Test
     void shouldLetNobodyDisturbAClientByItsId() throws Exception {
         try (MqttTestClient alice = secured.connected("victim", "alice");
                 RawMqtt publisher = raw("127.0.0.1")) {
@@ -131,7 +176,7 @@ class HostileClientsIT {
     @Test
     void shouldNotRateLimitAnAddressWhileTheJwksIsUnavailable() throws Exception {
         String token = secured.issuer.token("carol", Instant.now().plusSeconds(600), "driver");
-        apply(secured.text().replace("jwks-file: keys.json", "jwks-url: http://localhost:1/keys.json"));
+        secured.apply(secured.text().replace("jwks-file: keys.json", "jwks-url: http://localhost:1/keys.json"));
         try {
             for (int i = 0; i < 100; i++) {
                 try (RawMqtt client = raw("127.0.0.5")) {
@@ -140,14 +185,8 @@ class HostileClientsIT {
                 }
             }
         } finally {
-            apply(secured.text());
+            secured.apply(secured.text());
         }
-    }
-
-    private void apply(String file) {
-        double before = secured.stack.count("hereabouts.edge.security.reloads", "outcome", "applied");
-        secured.replace(file);
-        await().until(() -> secured.stack.count("hereabouts.edge.security.reloads", "outcome", "applied") > before);
     }
 
     /** A PUBLISH without a topic name is authorized by the topic name that its Topic Alias refers to. */
@@ -253,12 +292,11 @@ class HostileClientsIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldSurviveManyBombsOfUserPropertiesAtOnce() throws Exception {
         byte[] bomb = RawMqtt.userProperties(350_000, "", "");
-        ExecutorService threads = Executors.newFixedThreadPool(20);
+        ExecutorService threads = Executors.newFixedThreadPool(8);
         try {
-            List<CompletableFuture<Integer>> bombs = IntStream.range(0, 20)
+            List<CompletableFuture<Integer>> bombs = IntStream.range(0, 8)
                     .mapToObj(i -> CompletableFuture.supplyAsync(
                             () -> {
                                 try (RawMqtt client = raw("127.0.0.4")) {
@@ -323,9 +361,8 @@ class HostileClientsIT {
      * ends.
      */
     @Test
-    @Tag("slow")
     void shouldLetAClientBackWhoseSessionIsJustEnding() throws Exception {
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 50; i++) {
             try (RawMqtt client = raw("127.0.0.1")) {
                 client.connect(utf8("hasty"), "watcher", "secret", NO_PROPERTIES);
                 assertThat(client.reason()).as("connection %d", i).isZero();

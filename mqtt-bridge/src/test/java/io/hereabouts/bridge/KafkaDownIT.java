@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
@@ -30,7 +27,6 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 @Tag("chaos")
 class KafkaDownIT {
@@ -106,11 +102,8 @@ class KafkaDownIT {
     void shouldFollowTheSecurityFileWhileTheWorldCannotBeRead(@TempDir Path directory) throws Exception {
         TestKafka broker = TestKafka.shared();
         String kafka = broker.bootstrapServers();
-        ListAppender<ILoggingEvent> failures = new ListAppender<>();
-        failures.start();
-        Logger logger = (Logger) LoggerFactory.getLogger("io.hereabouts.bridge.security.AuthorizedEntityCache");
-        logger.addAppender(failures);
-        try (FaultProxy proxy =
+        try (CapturedLog failures = new CapturedLog("io.hereabouts.bridge.security.AuthorizedEntityCache");
+                FaultProxy proxy =
                         FaultProxy.to("localhost", Integer.parseInt(kafka.substring(kafka.lastIndexOf(':') + 1)));
                 SecuredStack secured = new SecuredStack(
                         directory,
@@ -128,8 +121,8 @@ class KafkaDownIT {
             proxy.cut();
             secured.replace(byCategory.replaceAll("(?m)^  bob:.*\n", ""));
             await().until(() -> bob.disconnectCause().isPresent());
-            assertThat(failures.list).as("still waiting for Kafka").isEmpty();
-            await().until(() -> !failures.list.isEmpty());
+            assertThat(failures.lines()).as("still waiting for Kafka").isEmpty();
+            await().until(() -> !failures.lines().isEmpty());
 
             proxy.restore();
             try (MqttTestClient works = secured.client(edge, "c2", "works")) {
@@ -137,8 +130,6 @@ class KafkaDownIT {
                 await().ignoreExceptions().untilAsserted(() -> works.blocking()
                         .publish(MqttPackets.message("works/a", MqttQos.AT_LEAST_ONCE, "x", "entity", "road/1")));
             }
-        } finally {
-            logger.detachAppender(failures);
         }
     }
 

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
 class ListenersIT {
 
     private static MqttTestClient client(int port, Store trust, @Nullable Store key) {
@@ -86,6 +85,7 @@ class ListenersIT {
         }
     }
 
+    /** HiveMQ looks for a new key store only every ten seconds. */
     @Test
     @Tag("slow")
     void shouldUseARenewedCertificateWithoutARestart(@TempDir Path before, @TempDir Path after) throws Exception {

@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -18,40 +15,32 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 /** Tests an edge with {@code mqtt.proxy-protocol} behind a real HAProxy. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
 class ProxyProtocolIT {
 
     private static final int BAD_PASSWORD = 0x86;
     private static final int RATE_EXCEEDED = 0x9F;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(Audit.LOGGER);
-    private final ListAppender<ILoggingEvent> audit = new ListAppender<>();
+    private final CapturedLog audit = new CapturedLog(Audit.LOGGER);
     private SecuredStack secured;
 
     @BeforeAll
     void start(@TempDir Path directory) {
         secured = new SecuredStack(directory, new EdgeStack(), true);
-        audit.list = new CopyOnWriteArrayList<>();
-        audit.start();
-        logger.addAppender(audit);
     }
 
     @AfterAll
     void stop() {
-        logger.detachAppender(audit);
+        audit.close();
         secured.close();
     }
 
@@ -67,8 +56,7 @@ class ProxyProtocolIT {
                 // second.
                 await().untilAsserted(() -> {
                     assertThat(client(haproxy, kind, id, "wrong").tryConnect()).isEqualTo(BAD_PASSWORD);
-                    assertThat(audit.list)
-                            .extracting(ILoggingEvent::getFormattedMessage)
+                    assertThat(audit.lines())
                             .anyMatch(line -> line.contains(id) && line.contains(" address=127.0.0.7 "));
                 });
             }

@@ -22,7 +22,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.TestInstance;
  * starts.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
 class ReconciliationIT {
 
     private static final String ONE = descriptor("zone/1");
@@ -105,14 +103,15 @@ class ReconciliationIT {
         MqttTestClient client = connect(edge(), "robbed");
         client.subscribe("robbed", QOS_1, "neighborhood", ONE);
         Interest interest = new Interest(N1, TopicFilter.parse("robbed"), E);
-        write(stack.topics.interests(), interest("robbed"), null);
-        await().until(() -> !pipeline.interests().contains(interest));
+        pipeline.requests.clear();
 
-        await().until(() -> pipeline.interests().contains(interest));
+        write(stack.topics.interests(), interest("robbed"), null);
+
+        await().until(() -> stack.count("hereabouts.edge.reconciled", "kind", "withdrawn") == 1);
+        await().until(() ->
+                pipeline.requests.contains(interest) && pipeline.interests().contains(interest));
         client.publish("robbed", QOS_1, "heard again", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("heard again"));
-        assertThat(stack.count("hereabouts.edge.reconciled", "kind", "withdrawn"))
-                .isEqualTo(1);
     }
 
     private boolean hasSubscription(String client) {

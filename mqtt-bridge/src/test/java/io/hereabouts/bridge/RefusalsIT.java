@@ -123,6 +123,7 @@ class RefusalsIT {
                         "10001 levels, the limit is 900",
                         new String[] {"neighborhood", good}),
                 Arguments.of("reserved topic", "$hereabouts/n/x/a", 0x8F, "internal", new String[0]),
+                Arguments.of("topic of field edges", "$hereabouts/uplink", 0x8F, "internal", new String[0]),
                 Arguments.of("shared reserved topic", "$share/g/$hereabouts/forget", 0x8F, "internal", new String[0]),
                 Arguments.of("unknown reference", "a", 0x83, "no entity zone/unknown", new String[] {
                     "neighborhood", UNKNOWN_REFERENCE

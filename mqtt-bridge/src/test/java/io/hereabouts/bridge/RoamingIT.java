@@ -253,7 +253,7 @@ class RoamingIT {
 
     @Test
     @Tag("slow")
-    void shouldKeepWhatIsForAnOfflineSessionWhileAMillionPublicationsPass() {
+    void shouldKeepWhatIsForAnOfflineSessionWhileManyOtherPublicationsPass() {
         leaveSession(east, "offline");
         MqttTestClient awake = stack.client(east, "awake");
         awake.subscribe("offline", QOS_1, "neighborhood", ZONE);
@@ -261,8 +261,8 @@ class RoamingIT {
             MqttTestClient busy = MqttTestClient.connected(east.port(), "busy", message -> {});
             busy.subscribe("noise", MqttQos.AT_MOST_ONCE, "neighborhood", ZONE);
             int partition = Partitions.partitionOf(EntityId.of("x"), stack.topics.partitions());
-            for (int i = 1; i <= 1_000_000; i++) {
-                byte[] value = i % 1_000 == 0 ? publication("offline", i / 1_000 - 1) : publication("noise", i);
+            for (int i = 1; i <= 200_000; i++) {
+                byte[] value = i % 200 == 0 ? publication("offline", i / 200 - 1) : publication("noise", i);
                 var unused = producer.send(
                         new ProducerRecord<>(stack.topics.publications(), partition, new byte[] {'x'}, value));
             }

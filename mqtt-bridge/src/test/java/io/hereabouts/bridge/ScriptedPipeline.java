@@ -29,11 +29,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -55,7 +59,6 @@ final class ScriptedPipeline implements AutoCloseable {
     final Set<NeighborhoodId> silentFor = ConcurrentHashMap.newKeySet();
     final Map<NeighborhoodId, Refusal> refusals = new ConcurrentHashMap<>();
     final List<Interest> requests = new CopyOnWriteArrayList<>();
-    volatile boolean sendResolved = true;
     volatile boolean sendApplied = true;
     volatile boolean route = true;
     volatile long owner;
@@ -65,8 +68,8 @@ final class ScriptedPipeline implements AutoCloseable {
     private final KafkaProducer<byte[], byte[]> producer;
     private final Map<NeighborhoodId, Set<String>> world = new ConcurrentHashMap<>();
     private final Map<Interest, InterestRequest> interests = new ConcurrentHashMap<>();
-    private final List<Applied> lastApplied = new CopyOnWriteArrayList<>();
     private final Thread thread = new Thread(this::run, "scripted-pipeline");
+    private final Queue<CompletableFuture<Void>> waitingForEnd = new ConcurrentLinkedQueue<>();
     private long version;
     private volatile boolean closed;
 
@@ -98,9 +101,16 @@ final class ScriptedPipeline implements AutoCloseable {
         return Set.copyOf(interests.keySet());
     }
 
-    /** Resolves all current interests again, and so answers the requests that were ignored. */
-    void catchUp() {
-        interests.forEach(this::resolve);
+    /** Waits until all publications so far are processed, and then answers and routes everything again. */
+    void reset() {
+        var atEnd = new CompletableFuture<Void>();
+        waitingForEnd.add(atEnd);
+        atEnd.orTimeout(1, TimeUnit.MINUTES).join();
+        silentFor.clear();
+        refusals.clear();
+        requests.clear();
+        sendApplied = true;
+        route = true;
     }
 
     /** Writes an arbitrary record to the deliveries of an edge. */
@@ -120,7 +130,7 @@ final class ScriptedPipeline implements AutoCloseable {
                     }
                     if (record.topic().equals(topics.interests())) {
                         interest(record);
-                    } else if (route) {
+                    } else {
                         publication(record);
                     }
                 }
@@ -131,12 +141,20 @@ final class ScriptedPipeline implements AutoCloseable {
                     consumer.commitSync();
                     uncommitted = false;
                 }
+                if (!waitingForEnd.isEmpty() && isAtEnd()) {
+                    waitingForEnd.remove().complete(null);
+                }
             }
         } catch (WakeupException e) {
             // The pipeline is being closed.
         } catch (UndecodableException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private boolean isAtEnd() {
+        return consumer.endOffsets(consumer.assignment()).entrySet().stream()
+                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
     }
 
     private void interest(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
@@ -185,14 +203,10 @@ final class ScriptedPipeline implements AutoCloseable {
             applied.add(new Applied(topics.generation().number(), partition, owner, offset));
         }
         slices(neighborhood);
-        lastApplied.addAll(applied);
-        if (sendResolved) {
-            send(
-                    interest.edge(),
-                    key,
-                    Framing.encode(
-                            new Resolved(request.getRequestId(), 0, "", 1L, positions.size(), positions, 1, null)));
-        }
+        send(
+                interest.edge(),
+                key,
+                Framing.encode(new Resolved(request.getRequestId(), 0, "", 1L, positions.size(), positions, 1, null)));
         if (sendApplied) {
             applied.forEach(a -> send(interest.edge(), key, Framing.encode(a)));
         }
@@ -245,7 +259,9 @@ final class ScriptedPipeline implements AutoCloseable {
                                         : interest.neighborhood().handle());
             }
         }
-        byEdge.forEach((edge, handles) -> deliver(edge, entity, record, owner, record.offset(), handles));
+        if (route) {
+            byEdge.forEach((edge, handles) -> deliver(edge, entity, record, owner, record.offset(), handles));
+        }
         Receipt.of(record.headers()).ifPresent(receipt -> {
             var unused = producer.send(new ProducerRecord<>(
                     topics.deliveries(receipt.edge()), 0, Keys.probe(), (byte[]) null, List.of(receipt.toHeader())));

@@ -1,31 +1,21 @@
 package io.hereabouts.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
-/** Tests the sessions of an edge with authentication across a restart of the edge. */
-@Tag("slow")
+/** Tests who may resume a stored session after a restart of the edge, or after a change of the security file. */
 class SecuredRestartIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
@@ -35,7 +25,7 @@ class SecuredRestartIT {
 
     private static SecuredStack secured;
 
-    private final ListAppender<ILoggingEvent> audit = new ListAppender<>();
+    private final CapturedLog audit = new CapturedLog(Audit.LOGGER);
 
     @BeforeAll
     static void open() {
@@ -48,177 +38,123 @@ class SecuredRestartIT {
     }
 
     @BeforeEach
-    void begin() {
-        secured.replace(secured.text());
-        audit.start();
-        ((Logger) LoggerFactory.getLogger(Audit.LOGGER)).addAppender(audit);
+    void restoreTheFile() {
+        secured.apply(secured.text());
     }
 
     @AfterEach
-    void end() {
-        ((Logger) LoggerFactory.getLogger(Audit.LOGGER)).detachAppender(audit);
+    void stopCapturing() {
+        audit.close();
     }
 
-    /** Starts an edge, creates an offline session of the user alice with one queued message, and stops the edge. */
-    private static void leaveSession(String name, String clientId) {
-        Edge edge = secured.another(name);
-        MqttTestClient client = secured.client(edge, clientId, "alice");
-        assertThat(isResumed(client)).isFalse();
-
-        client.blocking().subscribeWith().topicFilter("chat/bob").qos(QOS_1).send();
-        client.disconnect();
-        publishChat(edge, "waits");
-
-        edge.close();
+    /** Creates an offline session with one queued message. Its topic filter is {@code own/} and the client id. */
+    private static void leaveSession(Edge edge, String clientId, String user) {
+        try (MqttTestClient client = secured.client(edge, clientId, user).startSession(600)) {
+            client.subscribe("own/" + clientId, QOS_1);
+        }
+        publish(edge, "own/" + clientId, "waits");
     }
 
-    private static void publishChat(Edge edge, String text) {
-        MqttTestClient bob = secured.client(edge, "speaker", "bob");
-        bob.connect();
-        bob.blocking()
-                .publishWith()
-                .topic("chat/bob")
-                .qos(QOS_1)
-                .payload(text.getBytes(StandardCharsets.UTF_8))
-                .send();
-        bob.disconnect();
-    }
-
-    private static boolean isResumed(MqttTestClient client) {
-        return client.resumeSession(600);
-    }
-
-    private static void assertGets(MqttTestClient client, String text) throws InterruptedException {
-        assertThat(client.received().poll(10, TimeUnit.SECONDS))
-                .isNotNull()
-                .extracting(MqttPackets::payload)
-                .isEqualTo(text);
+    /** Publishes a message, and waits until the edge has read its delivery. */
+    private static void publish(Edge edge, String topic, String text, String... properties) {
+        try (MqttTestClient root = secured.client(edge, "speaker", "root").connect()) {
+            root.subscribe(topic, QOS_1);
+            root.publish(topic, QOS_1, text, properties);
+            await().until(() -> root.payloads().contains(text));
+        }
     }
 
     /**
-     * Connects the client and asserts that it gets a new session, without subscriptions or queued messages.
+     * Connects a client and asserts that it gets a new session, without subscriptions or queued messages.
      *
      * @param lost the expected values of {@code messages-lost} in the first message of the new session
      */
-    private static void assertNewSession(Edge edge, MqttTestClient client, String... lost) throws InterruptedException {
-        assertThat(isResumed(client)).isFalse();
-        publishChat(edge, "to nobody");
-        client.blocking().subscribeWith().topicFilter("chat/+").qos(QOS_1).send();
-        publishChat(edge, "to those who subscribed anew");
-        Mqtt5Publish first = client.received().poll(10, TimeUnit.SECONDS);
-        assertThat(first).isNotNull().extracting(MqttPackets::payload).isEqualTo("to those who subscribed anew");
-        assertThat(MqttPackets.propertyValues(first, "messages-lost")).containsExactly(lost);
+    private static void assertNewSession(Edge edge, String clientId, String user, String... lost) {
+        MqttTestClient client = secured.client(edge, clientId, user);
+        assertThat(client.resumeSession(600)).isFalse();
+        publish(edge, "own/" + clientId, "to nobody");
+        client.subscribe("own/" + clientId, QOS_1);
+        publish(edge, "own/" + clientId, "new");
+        await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("new"));
+        assertThat(MqttPackets.propertyValues(client.received().element(), "messages-lost"))
+                .containsExactly(lost);
         client.endSession();
     }
 
     private void assertLogged(String client, String cause) {
-        Awaitility.await().untilAsserted(() -> assertThat(List.copyOf(audit.list))
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .anyMatch(
-                        line -> line.matches("ended the session of client \"" + client + "\" and discarded " + cause)));
+        String expected = ".* ended the session of client \"" + client + "\" and discarded " + cause;
+        await().untilAsserted(() -> assertThat(audit.lines()).anyMatch(line -> line.matches(expected)));
     }
 
     @Test
-    void shouldResumeForTheSameUserWithTheSameAclAndRefuseOthers() throws Exception {
-        leaveSession("same", "same-1");
-        secured.replace("# the same permissions\n" + secured.text());
+    void shouldResumeOnlyForTheSameUserWithTheSameAcl() {
+        try (Edge first = secured.another("restarted")) {
+            leaveSession(first, "same", "alice");
+            leaveSession(first, "changed", "bob");
+            secured.client(first, "near", "watcher")
+                    .startSession(600)
+                    .subscribe("traffic/#", QOS_1, "neighborhood", SecuredStack.ZONE);
+        }
+        secured.apply(withAnotherRoleFor("bob"));
 
-        Edge second = secured.another("same");
-        assertThat(secured.client(second, "same-1", "bob").tryConnect()).isEqualTo(0x87);
-        assertThat(secured.refused("connect", "takeover")).isEqualTo(1);
-        MqttTestClient again = secured.client(second, "same-1", "alice");
-        assertThat(isResumed(again)).isTrue();
-        assertGets(again, "waits");
-        publishChat(second, "goes on");
-        assertGets(again, "goes on");
-        again.disconnect();
-        second.close();
+        try (Edge second = secured.another("restarted")) {
+            assertThat(secured.client(second, "same", "bob").tryConnect()).isEqualTo(0x87);
+            MqttTestClient same = secured.client(second, "same", "alice");
+            assertThat(same.resumeSession(600)).isTrue();
+            publish(second, "own/same", "goes on");
+            await().untilAsserted(() -> assertThat(same.payloads()).containsExactlyInAnyOrder("waits", "goes on"));
 
-        Edge third = secured.another("same");
-        MqttTestClient later = secured.client(third, "same-1", "alice");
-        assertThat(isResumed(later)).as("after a second restart").isTrue();
-        later.endSession();
+            MqttTestClient near = secured.client(second, "near", "watcher");
+            assertThat(near.resumeSession(0)).isTrue();
+            publish(second, "traffic/x", "in the zone", "entity", "road/7");
+            await().untilAsserted(() -> assertThat(near.payloads()).containsExactly("in the zone"));
+
+            assertNewSession(second, "changed", "bob", "1");
+            assertLogged("changed", "(at least )?1 queued message: the client's ACL has changed");
+        }
+
+        try (Edge third = secured.another("restarted");
+                MqttTestClient later = secured.client(third, "same", "alice")) {
+            assertThat(later.resumeSession(0)).as("after a second restart").isTrue();
+        }
+    }
+
+    private static String withAnotherRoleFor(String user) {
+        return secured.text().replaceFirst("(  " + user + ":.*driver)", "$1, watcher");
     }
 
     @Test
-    void shouldKeepANeighborhoodThatTheAclGrants() throws Exception {
-        Edge first = secured.another("near");
-        MqttTestClient watcher = secured.client(first, "near-1", "watcher");
-        assertThat(isResumed(watcher)).isFalse();
-        watcher.blocking()
-                .subscribeWith()
-                .topicFilter("traffic/#")
-                .qos(QOS_1)
-                .userProperties(MqttPackets.userProperties("neighborhood", SecuredStack.ZONE))
-                .send();
-        watcher.disconnect();
-        first.close();
+    void shouldEndTheSessionWhereAnotherUserMayTakeIt() {
+        secured.apply(secured.text() + "takeover: anyone\n");
+        leaveSession(secured.edge, "anyone", "alice");
 
-        Edge second = secured.another("near");
-        MqttTestClient again = secured.client(second, "near-1", "watcher");
-        assertThat(isResumed(again)).isTrue();
-        MqttTestClient root = secured.client(second, "speaker", "root");
-        root.connect();
-        root.blocking()
-                .publishWith()
-                .topic("traffic/x")
-                .qos(QOS_1)
-                .userProperties(MqttPackets.userProperties("entity", "road/7"))
-                .payload("in the zone".getBytes(StandardCharsets.UTF_8))
-                .send();
-        assertGets(again, "in the zone");
-        root.disconnect();
-        again.endSession();
+        assertNewSession(secured.edge, "anyone", "bob");
+
+        assertLogged("anyone", "1 queued message: another user has the client id now");
     }
 
     @Test
-    void shouldEndTheSessionOfAUserWhoseAclHasChanged() throws Exception {
-        leaveSession("other", "other-1");
-        secured.replace(secured.text().replace("- {topics: 'chat/${username}'}", "- {topics: 'chat/#'}"));
+    void shouldEndTheSessionThatWasUsedWithoutAuthorizationMeanwhile() {
+        leaveSession(secured.edge, "open", "alice");
+        try (Edge open = secured.stack.edge("open")) {
+            MqttTestClient anybody = MqttTestClient.create(open.port(), "open");
+            assertThat(anybody.resumeSession(600)).as("it is a user's").isFalse();
+            assertLogged("open", ".*: the session began with a security file, and this edge has none");
+            anybody.subscribe("traffic/#", QOS_1);
+            anybody.disconnect();
+            publish(open, "traffic/x", "not for alice");
 
-        Edge second = secured.another("other");
-        assertNewSession(second, secured.client(second, "other-1", "alice"), "1");
-        assertLogged("other-1", "(at least )?1 queued message: the client's ACL has changed");
-    }
-
-    @Test
-    void shouldEndTheSessionWhereAnotherUserMayTakeIt() throws Exception {
-        secured.replace(secured.text() + "takeover: anyone\n");
-        leaveSession("anyone", "anyone-1");
-
-        Edge second = secured.another("anyone");
-        assertNewSession(second, secured.client(second, "anyone-1", "bob"));
-        assertLogged("anyone-1", "(at least )?1 queued message: another user has the client id now");
-    }
-
-    @Test
-    void shouldEndTheSessionThatWasUsedWithoutAuthorizationMeanwhile() throws Exception {
-        leaveSession("open", "open-1");
-        Edge open = secured.stack.edge("open", b -> b);
-
-        MqttTestClient anybody = MqttTestClient.create(open.port(), "open-1");
-        assertThat(isResumed(anybody)).as("it is a user's").isFalse();
-        assertLogged("open-1", ".*: the session began with a security file, and this edge has none");
-        anybody.blocking().subscribeWith().topicFilter("traffic/#").qos(QOS_1).send();
-        anybody.disconnect();
-        MqttTestClient speaker = MqttTestClient.create(open.port(), "speaker-open");
-        speaker.connect();
-        speaker.blocking().publishWith().topic("traffic/x").qos(QOS_1).send();
-        speaker.disconnect();
-        open.close();
-
-        Edge second = secured.another("open");
-        assertNewSession(second, secured.client(second, "open-1", "alice"), "1");
-        assertLogged("open-1", "(at least )?1 queued message: the session began without a security file");
+            assertNewSession(secured.edge, "open", "alice", "1");
+        }
+        assertLogged("open", "(at least )?1 queued message: the session began without a security file");
     }
 
     @Test
     void shouldLogTheEndOfAConnectedSessionWhoseAclHasChanged() {
-        Edge edge = secured.another("online");
-        assertThat(isResumed(secured.client(edge, "online-1", "alice"))).isFalse();
+        secured.client("online", "alice", "secret").startSession(600);
 
-        secured.replace(secured.text().replace("- {topics: 'chat/${username}'}", "- {topics: 'chat/#'}"));
+        secured.apply(withAnotherRoleFor("alice"));
 
-        assertLogged("online-1", "0 queued messages: the security file no longer gives the client the same grants");
+        assertLogged("online", "0 queued messages: the security file no longer gives the client the same grants");
     }
 }

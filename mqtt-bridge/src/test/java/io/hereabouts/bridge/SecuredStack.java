@@ -1,5 +1,7 @@
 package io.hereabouts.bridge;
 
+import static org.awaitility.Awaitility.await;
+
 import com.hivemq.client.mqtt.MqttClientSslConfig;
 import com.hivemq.client.mqtt.MqttWebSocketConfig;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
@@ -43,6 +45,7 @@ final class SecuredStack implements AutoCloseable {
               watcher: {password: '%1$s', roles: [watcher]}
               works: {password: '%1$s', roles: [works]}
               root: {password: '%1$s', roles: [all]}
+              sign: {password: '%1$s', roles: [all], location: 'POINT (2.35 48.85)'}
               sensor-7: {roles: [driver]}
             jwt:
               issuer: %2$s
@@ -143,7 +146,7 @@ final class SecuredStack implements AutoCloseable {
 
     private EdgeConfig.Builder secure(EdgeConfig.Builder builder) {
         // A test fills the memory for retained messages, which would take long with the default.
-        return builder.set("edge.retained-bytes", 64 << 20)
+        return builder.set("edge.retained-bytes", 1 << 20)
                 .set("security.file", file)
                 .set("security.reload", "50ms")
                 .set("mqtt.tls.user-from-certificate", true);
@@ -164,6 +167,19 @@ final class SecuredStack implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Replaces the security file, and waits until an edge has applied it. */
+    void apply(String text) {
+        double before = reloads("applied");
+        // The comment makes the text differ from the current one.
+        replace(text + "# " + before);
+        await().until(() -> reloads("applied") > before);
+    }
+
+    /** Counts the versions of the security file that the edges have {@code applied} or {@code refused}. */
+    double reloads(String outcome) {
+        return stack.count("hereabouts.edge.security.reloads", "outcome", outcome);
     }
 
     private void write(String id, String category) throws Exception {

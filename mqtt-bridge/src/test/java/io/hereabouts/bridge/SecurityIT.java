@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
@@ -23,9 +20,11 @@ import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.services.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -33,8 +32,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
+/** Tests that an edge admits clients, and lets them publish and subscribe, exactly as the security file says. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecurityIT {
 
@@ -132,6 +131,46 @@ class SecurityIT {
     }
 
     @Test
+    void shouldShowNoPasswordOrTokenInALogAMetricOrAReasonString() {
+        String password = "hunter2";
+        Instant now = Instant.now();
+        String valid = secured.issuer.token("erin", now.plusSeconds(600), "driver");
+        String expired = secured.issuer.token("erin", now.minusSeconds(600), "driver");
+        String forged = new Tokens().token("erin", now.plusSeconds(600), "driver");
+        List<String> shown = new ArrayList<>();
+
+        try (CapturedLog log = new CapturedLog("io.hereabouts");
+                CapturedLog audit = new CapturedLog(Audit.LOGGER);
+                MqttTestClient erin = secured.client("erin", null, valid).connect()) {
+            shown.add(erin.publishAsync("chat/alice", 1, "x").join().reason());
+            for (String secret : List.of(password, expired, forged, valid)) {
+                shown.add(catchThrowableOfType(
+                                Mqtt5ConnAckException.class, secured.client("erin", "alice", secret)::connect)
+                        .getMqttMessage()
+                        .toString());
+            }
+            // An operator may write the password where its hash belongs, or make a syntax error next to it.
+            for (String mistake : List.of("password: " + password, "password: '" + password)) {
+                double refused = secured.reloads("refused");
+                secured.replace(secured.text().replaceFirst("password: '.*?'", mistake));
+                await().until(() -> secured.reloads("refused") > refused);
+            }
+            secured.apply(secured.text());
+            shown.addAll(log.lines());
+            shown.addAll(audit.lines());
+        }
+        secured.stack.registry.forEachMeter(meter -> shown.add(meter.getId().toString()));
+
+        assertThat(String.join("\n", shown))
+                .contains("denied connect", "Refused security.file")
+                .doesNotContain(password, signature(valid), signature(expired), signature(forged));
+    }
+
+    private static String signature(String token) {
+        return token.substring(token.lastIndexOf('.') + 1);
+    }
+
+    @Test
     void shouldLetNobodyTakeAnotherUsersClientId() {
         MqttTestClient alice = secured.connected("taken", "alice");
         assertThat(suback(alice, "chat/bob")).isZero();
@@ -214,11 +253,9 @@ class SecurityIT {
 
     @Test
     void shouldWriteAnAuditLineForEachDenial() {
-        Logger logger = (Logger) LoggerFactory.getLogger(Audit.LOGGER);
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        lines.start();
-        logger.addAppender(lines);
-        try (MqttTestClient alice = secured.connected("audited-2", "alice")) {
+        CapturedLog audit = new CapturedLog(Audit.LOGGER);
+        try (audit;
+                MqttTestClient alice = secured.connected("audited-2", "alice")) {
             assertThat(secured.client("audited-1", "alice", "wrong").tryConnect())
                     .isEqualTo(0x86);
             assertThat(puback(alice, message("chat/bob", MqttQos.AT_LEAST_ONCE, "x")))
@@ -230,11 +267,9 @@ class SecurityIT {
                     .willPublish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "x"))
                     .send());
             assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x87);
-        } finally {
-            logger.detachAppender(lines);
         }
-        assertThat(lines.list)
-                .extracting(line -> line.getFormattedMessage().replaceAll(" address=.*", ""))
+        assertThat(audit.lines())
+                .extracting(line -> line.replaceAll("^[A-Z]+ | address=.*", ""))
                 .filteredOn(line -> line.contains("audited-"))
                 .containsExactly(
                         "denied connect reason=bad_credentials client=\"audited-1\" user=\"alice\"",
@@ -417,10 +452,9 @@ class SecurityIT {
             assertThat(suback(offline, "chat/+")).isZero();
             offline.disconnect();
 
-            double refused = secured.stack.count("hereabouts.edge.security.reloads", "outcome", "refused");
+            double refused = secured.reloads("refused");
             secured.replace(first.replace("roles: [all]}", "roles: [everything]}"));
-            await().until(() ->
-                    secured.stack.count("hereabouts.edge.security.reloads", "outcome", "refused") == refused + 1);
+            await().until(() -> secured.reloads("refused") == refused + 1);
             assertThat(secured.client("f5", "root", "secret").tryConnect())
                     .as("the last valid version stays in effect")
                     .isZero();
@@ -438,9 +472,7 @@ class SecurityIT {
             assertThat(suback(again, "chat/x")).isZero();
             again.close();
         } finally {
-            double before = secured.stack.count("hereabouts.edge.security.reloads", "outcome", "applied");
-            secured.replace(first);
-            await().until(() -> secured.stack.count("hereabouts.edge.security.reloads", "outcome", "applied") > before);
+            secured.apply(first);
         }
     }
 

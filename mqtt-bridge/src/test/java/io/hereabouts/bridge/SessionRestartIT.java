@@ -14,17 +14,19 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests what the sessions of an edge keep when the edge stops and starts again. */
 class SessionRestartIT {
 
     private static final String ONE = descriptor("zone/1");
@@ -56,7 +58,6 @@ class SessionRestartIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldDeliverInOrderWhatCameWhileTheEdgeWasDown() {
         Edge first = stack.edge("e");
         MqttTestClient persistent = persistent(first, "offline");
@@ -96,7 +97,6 @@ class SessionRestartIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldStoreAPayloadWithNoSessionThatWaitsForIt() {
         int clients = 8;
         byte[] incompressible = new byte[1_000_000];
@@ -132,7 +132,6 @@ class SessionRestartIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldResumeAClientThatWasInTheMiddleOfAQos2Exchange() throws Exception {
         Edge first = stack.edge("e");
         MqttTestClient publisher = stack.client(first, "p");
@@ -180,7 +179,6 @@ class SessionRestartIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldGiveUpSessionsThatGoToAnotherEdgeBeforeOrAfterTheRestart() {
         Edge first = stack.edge("e");
         for (String id : List.of("before", "after")) {
@@ -206,6 +204,21 @@ class SessionRestartIT {
         List.of(before, after).forEach(MqttTestClient::endSession);
         await().until(() ->
                 stack.claims("before").isEmpty() && stack.claims("after").isEmpty());
+    }
+
+    @Test
+    void shouldReportWhatARestoredSubscriptionWaitsFor() {
+        try (Edge first = stack.edge("e")) {
+            persistent(first, "c").subscribe("t", QOS_1);
+        }
+        pipeline.sendApplied = false;
+
+        Edge second = stack.edge("e", b -> b.retry(Duration.ofMillis(300)));
+
+        Callable<String> waitingFor = () -> second.subscriptions("c").get(0).waitingFor();
+        await().until(waitingFor, "the router has not applied partitions [0, 1, 2]"::equals);
+        pipeline.sendApplied = true;
+        await().until(waitingFor, "nothing"::equals);
     }
 
     private void publish(MqttTestClient publisher, int from, int to) {

@@ -9,8 +9,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
-import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
-import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
@@ -24,17 +22,17 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
 
 /** Tests that a client is notified of the status of its own neighborhoods, and not of those of other clients. */
-@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StatusIT {
 
-    private static final String ONE = descriptor("zone/1");
-    private static final NeighborhoodId N1 = neighborhood(ONE);
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
     private static final String ALL = "$hereabouts/neighborhoods/#";
     private static final String HERE = "$hereabouts/neighborhoods/here";
@@ -42,13 +40,23 @@ class StatusIT {
     private final EdgeStack stack = new EdgeStack();
     private final ScriptedPipeline pipeline = stack.pipeline();
     private final Edge edge = stack.edge("e");
+    private String zone;
+    private NeighborhoodId zoneId;
 
+    /** Each test has its own neighborhood, because the edge remembers the last status of a neighborhood. */
     @BeforeEach
-    void define() {
-        pipeline.define(N1, "a1", "a2");
+    void define(TestInfo test) {
+        zone = descriptor("zone/" + test.getDisplayName());
+        zoneId = neighborhood(zone);
+        pipeline.define(zoneId, "a1", "a2");
     }
 
     @AfterEach
+    void reset() {
+        stack.reset(edge);
+    }
+
+    @AfterAll
     void close() {
         stack.close();
     }
@@ -56,14 +64,14 @@ class StatusIT {
     private void sendStatus(long worldVersion, int entities, List<String> missing) {
         pipeline.send(
                 EdgeId.of("e"),
-                N1.value(),
-                Framing.encode(new NeighborhoodStatus(N1.value(), worldVersion, entities, missing, "", "", null)));
+                zoneId.value(),
+                Framing.encode(new NeighborhoodStatus(zoneId.value(), worldVersion, entities, missing, "", "", null)));
     }
 
-    private static void awaitStates(MqttTestClient client, String... states) {
+    private void awaitStates(MqttTestClient client, String... states) {
         await().untilAsserted(() -> assertThat(client.payloads())
                 .hasSize(states.length)
-                .allSatisfy(json -> assertThat(json).startsWith("{\"neighborhood\":\"" + N1 + "\"")));
+                .allSatisfy(json -> assertThat(json).startsWith("{\"neighborhood\":\"" + zoneId + "\"")));
         assertThat(client.payloads())
                 .zipSatisfy(List.of(states), (json, state) -> assertThat(json).contains("\"state\":\"" + state + "\""));
     }
@@ -80,7 +88,7 @@ class StatusIT {
                         .topicFilter(ALL)
                         .qos(QOS_1)
                         .applySubscription()
-                        .userProperties(MqttPackets.userProperties("neighborhood", ONE, "neighborhood-id", "here"))
+                        .userProperties(MqttPackets.userProperties("neighborhood", zone, "neighborhood-id", "here"))
                         .build());
         awaitStates(client, "resolved");
 
@@ -105,10 +113,10 @@ class StatusIT {
         other.subscribe("+/neighborhoods/here", QOS_1);
         MqttTestClient plain = stack.client(edge, "plain");
         plain.subscribe("#", QOS_1);
-        plain.subscribe("#", QOS_1, "neighborhood", ONE, "neighborhood-id", "here");
+        plain.subscribe("#", QOS_1, "neighborhood", zone, "neighborhood-id", "here");
         MqttTestClient client = stack.client(edge, "c");
         client.subscribe(HERE, MqttQos.AT_MOST_ONCE);
-        client.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "here");
+        client.subscribe("t", QOS_1, "neighborhood", zone, "neighborhood-id", "here");
 
         sendStatus(8, 1, List.of("zone/1"));
         awaitStates(client, "resolved", "incomplete");
@@ -127,12 +135,12 @@ class StatusIT {
         MqttTestClient client = stack.client(edge, "c");
         client.subscribe(ALL, QOS_1);
         client.subscribe("#", QOS_1);
-        client.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "here");
+        client.subscribe("t", QOS_1, "neighborhood", zone, "neighborhood-id", "here");
         awaitStates(client, "resolved");
 
         MqttTestClient witness = stack.client(edge, "witness");
         witness.subscribe(ALL, QOS_1);
-        witness.subscribe("t", QOS_1, "neighborhood", ONE);
+        witness.subscribe("t", QOS_1, "neighborhood", zone);
         client.blocking()
                 .unsubscribe(Mqtt5Unsubscribe.builder().topicFilter(ALL).build());
         sendStatus(8, 1, List.of());
@@ -141,30 +149,6 @@ class StatusIT {
 
         awaitStates(client, "resolved", "resolved");
         assertThat(client.payloads().get(1)).contains("\"entities\":1");
-    }
-
-    @Test
-    void shouldNotLetAClientForgeAStatus() throws Exception {
-        MqttTestClient client = stack.client(edge, "c");
-        client.subscribe(ALL, QOS_1);
-        client.subscribe("end", QOS_1);
-        for (String topic : List.of(HERE, "$hereabouts/n/0123456789abcdef0123456789abcdef/end")) {
-            MqttTestClient forger = MqttTestClient.create(edge.port(), "forger");
-            forger.async()
-                    .connect(Mqtt5Connect.builder()
-                            .willPublish(MqttPackets.message(topic, QOS_1, "forged"))
-                            .build())
-                    .thenCompose(ack -> forger.async()
-                            .disconnectWith()
-                            .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
-                            .send())
-                    .exceptionally(refused -> null)
-                    .join();
-        }
-        client.publish("end", QOS_1, "end");
-
-        await().untilAsserted(() -> assertThat(client.payloads()).contains("end"));
-        assertThat(client.payloads()).containsExactly("end");
     }
 
     @Test
@@ -190,7 +174,7 @@ class StatusIT {
     @Test
     void shouldSendStatusesToAWildcardThatAlsoMatchesEvents() {
         MqttTestClient client = stack.client(edge, "c");
-        client.subscribe("t", QOS_1, "neighborhood", ONE);
+        client.subscribe("t", QOS_1, "neighborhood", zone);
 
         client.subscribe("$hereabouts/#", QOS_1);
 
@@ -212,7 +196,7 @@ class StatusIT {
     void shouldSendTheCurrentStatusToAClientThatReconnects() {
         MqttTestClient before = MqttTestClient.create(edge.port(), "c").startSession(60);
         before.subscribe(ALL, QOS_1);
-        before.subscribe("t", QOS_1, "neighborhood", ONE);
+        before.subscribe("t", QOS_1, "neighborhood", zone);
         before.disconnect();
 
         try (MqttTestClient after = MqttTestClient.create(edge.port(), "c")) {

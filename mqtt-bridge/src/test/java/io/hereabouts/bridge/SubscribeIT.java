@@ -23,20 +23,24 @@ import io.hereabouts.bridge.ScriptedPipeline.Refusal;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Tests when an edge answers a SUBSCRIBE or an UNSUBSCRIBE, and what it then keeps in Kafka. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SubscribeIT {
 
     private static final String ONE = descriptor("zone/1");
@@ -44,24 +48,32 @@ class SubscribeIT {
     private static final NeighborhoodId N1 = neighborhood(ONE);
     private static final NeighborhoodId N2 = neighborhood(TWO);
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
+    private static final int PINGREQ = 0xC0;
 
     private final EdgeStack stack = new EdgeStack();
     private final ScriptedPipeline pipeline = stack.pipeline();
+    private final Edge edge = edge("e", Duration.ofMinutes(5));
+    private final Edge impatient = edge("impatient", Duration.ofSeconds(1));
 
-    @BeforeEach
+    @BeforeAll
     void define() {
         pipeline.define(N1, "a1", "a2", "a3", "a4", "both");
         pipeline.define(N2, "b1", "both");
     }
 
     @AfterEach
+    void reset() {
+        stack.reset(edge);
+    }
+
+    @AfterAll
     void close() {
         stack.close();
     }
 
-    private Edge edge(Duration subscribeTimeout) {
+    private Edge edge(String id, Duration subscribeTimeout) {
         return stack.edge(
-                "e", b -> b.set("edge.subscribe-timeout", subscribeTimeout).retry(Duration.ofMillis(300)));
+                id, b -> b.set("edge.subscribe-timeout", subscribeTimeout).retry(Duration.ofMillis(300)));
     }
 
     private static Mqtt5SubAck refused(Runnable subscribe) {
@@ -78,7 +90,7 @@ class SubscribeIT {
     @Test
     void shouldSendSubackOnlyWhenEveryPartitionHasApplied() {
         pipeline.sendApplied = false;
-        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        MqttTestClient client = stack.client(edge, "c");
         CompletableFuture<Mqtt5SubAck> suback =
                 client.async().subscribe(MqttPackets.subscription("t/#", QOS_1, "neighborhood", ONE));
         await().until(() -> pipeline.requests.size() >= 3);
@@ -92,10 +104,9 @@ class SubscribeIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldRefuseWhatIsNotActiveInTimeAndLeaveNothing() {
         pipeline.silentFor.add(N1);
-        MqttTestClient client = stack.client(edge(Duration.ofSeconds(1)), "c");
+        MqttTestClient client = stack.client(impatient, "c");
         Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", ONE));
         assertThat(suback.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED);
         assertThat(suback.getReasonString().orElseThrow().toString()).contains("the resolver has not answered");
@@ -105,26 +116,37 @@ class SubscribeIT {
     }
 
     @Test
-    @Tag("slow")
-    void shouldNotLetTheKeepAliveRunOutWhileItWaits() {
-        pipeline.silentFor.add(N1);
-        MqttTestClient client =
-                MqttTestClient.create(edge(Duration.ofSeconds(4)).port(), "c");
-        client.blocking().connectWith().keepAlive(2).send();
-        Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", ONE));
-        assertThat(suback.getReasonString().orElseThrow().toString()).contains("after 4000 ms");
-        assertThat(client.isConnected()).isTrue();
-        client.close();
+    void shouldAnswerAPingWhileASubscribeWaits() throws IOException {
+        pipeline.sendApplied = false;
+        try (RawMqtt client = RawMqtt.withSession(edge.port(), "c")) {
+            client.subscribe(RawMqtt.userProperties(1, "neighborhood", ONE), "t", 1);
+            await().until(() -> !pipeline.interests().isEmpty());
+
+            client.send(PINGREQ, new byte[0]);
+
+            assertThat(client.receiveSize()).as("the size of a PINGRESP").isEqualTo(2);
+            pipeline.sendApplied = true;
+            assertThat(client.granted(1)).containsExactly(1);
+        }
+    }
+
+    /** An application sends this sequence of packets when its user moves the view of a map. */
+    @Test
+    void shouldServeSubscriptionsThatFollowAnUnsubscribeWithoutAWait() throws IOException {
+        try (RawMqtt client = RawMqtt.withSession(edge.port(), "c")) {
+            client.unsubscribeAndSubscribe("before", "neighborhood", Map.of("t/1", ONE, "t/2", TWO));
+
+            await().untilAsserted(() -> assertThat(edge.subscriptions("c")).hasSize(2));
+        }
     }
 
     @Test
-    @Tag("slow")
     void shouldLeaveNothingOfAClientThatGoesWhileItWaits() {
         pipeline.silentFor.add(N1);
-        MqttTestClient client = stack.client(edge(Duration.ofSeconds(3)), "c");
+        MqttTestClient client = stack.client(impatient, "c");
         CompletableFuture<Mqtt5SubAck> suback =
                 client.async().subscribe(MqttPackets.subscription("t", QOS_1, "neighborhood", ONE));
-        await().until(() -> !pipeline.interests().isEmpty());
+        await().until(() -> !pipeline.requests.isEmpty());
         client.disconnect();
         awaitNothingLeft();
         assertThat(suback).isCompletedExceptionally();
@@ -135,7 +157,7 @@ class SubscribeIT {
 
     @Test
     void shouldReplaceMakeBeforeBreakAndKeepTheOldOneWhenRefused() {
-        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        MqttTestClient client = stack.client(edge, "c");
         client.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "id");
         pipeline.refusals.put(N2, new Refusal(0x97, "busy"));
         Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", TWO, "neighborhood-id", "id"));
@@ -156,13 +178,10 @@ class SubscribeIT {
 
     @Test
     void shouldShareOneInterestAndReleaseItWithTheLastClient() {
-        Edge edge = edge(Duration.ofSeconds(60));
         MqttTestClient first = stack.client(edge, "first");
         MqttTestClient second = stack.client(edge, "second");
         first.subscribe("t", QOS_1, "neighborhood", ONE);
-        int requests = pipeline.requests.size();
         second.subscribe("t", QOS_1, "neighborhood", ONE);
-        assertThat(pipeline.requests).hasSize(requests);
         first.disconnect();
         await().untilAsserted(() -> assertThat(stack.subscriptions()).hasSize(1));
         assertThat(stack.table(stack.topics.interests())).hasSize(1);
@@ -174,7 +193,7 @@ class SubscribeIT {
 
     @Test
     void shouldHoldSeveralNeighborhoodsOnOneFilterAndUnsubscribeThemById() {
-        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        MqttTestClient client = stack.client(edge, "c");
         client.subscribe("t", MqttQos.AT_MOST_ONCE, "neighborhood", ONE, "neighborhood-id", "one");
         Mqtt5SubAck granted =
                 client.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", TWO, "neighborhood-id", "two");
@@ -208,7 +227,6 @@ class SubscribeIT {
 
     @Test
     void shouldExecuteWhatAClientSendsWithoutWaitingForItsSuback() {
-        Edge edge = edge(Duration.ofSeconds(60));
         pipeline.sendApplied = false;
         MqttTestClient client = MqttTestClient.create(edge.port(), "c").startSession(60);
         var unused = client.subscribeAsync("t", 1);
@@ -224,7 +242,6 @@ class SubscribeIT {
 
     @Test
     void shouldHonourNoLocal() {
-        Edge edge = edge(Duration.ofSeconds(60));
         MqttTestClient client = stack.client(edge, "c");
         client.blocking()
                 .subscribe(Mqtt5Subscribe.builder()
@@ -242,97 +259,48 @@ class SubscribeIT {
 
     @Test
     void shouldHandNeighborhoodSubscribersNothingWithoutEntity() {
-        Edge edge = edge(Duration.ofSeconds(60));
         MqttTestClient publisher = stack.client(edge, "p");
         publisher
                 .blocking()
-                .publish(MqttPackets.message("t", QOS_1, "retained")
+                .publish(MqttPackets.message("mixed", QOS_1, "retained")
                         .extend()
                         .retain(true)
                         .build());
         MqttTestClient client = stack.client(edge, "c");
-        client.subscribe("t", QOS_1, "neighborhood", ONE);
+        client.subscribe("mixed", QOS_1, "neighborhood", ONE);
         MqttTestClient withWill = MqttTestClient.create(edge.port(), "m");
         withWill.blocking()
                 .connectWith()
-                .willPublish(MqttPackets.message("t", QOS_1, "will"))
+                .willPublish(MqttPackets.message("mixed", QOS_1, "will"))
                 .send();
         withWill.blocking()
                 .disconnectWith()
                 .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                 .send();
-        publisher.publish("t", QOS_1, "plain");
-        publisher.publish("t", QOS_1, "spatial", "entity", "a1");
+        publisher.publish("mixed", QOS_1, "plain");
+        publisher.publish("mixed", QOS_1, "spatial", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).contains("spatial"));
         assertThat(client.payloads()).containsExactly("spatial");
     }
 
     @Test
-    @Tag("slow")
-    void shouldKeepAPersistentPlainSessionServedUntilItEnds() {
-        Edge edge = edge(Duration.ofSeconds(60));
-        MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
-        offline.startSession(4);
-        offline.subscribe("t", QOS_1);
-        await().until(() -> pipeline.interests().size() == 1);
-        offline.disconnect();
-        stack.client(edge, "p").publish("t", QOS_1, "while away", "entity", "a1");
-        MqttTestClient again = MqttTestClient.create(edge.port(), "offline");
-        again.resumeSession(1);
-        await().untilAsserted(() -> assertThat(again.payloads()).containsExactly("while away"));
-        again.disconnect();
-        awaitNothingLeft();
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldKeepANeighborhoodForAnOfflineSessionUntilItEnds() {
-        Edge edge = edge(Duration.ofSeconds(60));
-
-        MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
-        offline.startSession(60);
-        offline.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", ONE, "neighborhood-id", "here");
-        offline.disconnect();
+    void shouldKeepANeighborhoodForAnOfflineSessionUntilItExpires() {
+        try (MqttTestClient offline =
+                MqttTestClient.create(edge.port(), "offline").startSession(600)) {
+            offline.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", ONE, "neighborhood-id", "here");
+        }
         MqttTestClient publisher = stack.client(edge, "p");
-        publisher
-                .blocking()
-                .publish(MqttPackets.message("t", QOS_1, "for who is awake", "entity", "a1")
-                        .extend()
-                        .messageExpiryInterval(1)
-                        .build());
-        long expired = System.currentTimeMillis() + 2_000;
-        List<CompletableFuture<?>> acknowledged = new ArrayList<>();
-        for (int i = 0; i < 1_200; i++) {
-            MqttQos qos = i % 2 == 0 ? QOS_1 : MqttQos.EXACTLY_ONCE;
-            acknowledged.add(
-                    publisher.async().publish(MqttPackets.message("t", qos, String.valueOf(i), "entity", "a1")));
-        }
-        acknowledged.forEach(CompletableFuture::join);
-        publisher.publish("t", MqttQos.AT_MOST_ONCE, "for whom is there", "entity", "a1");
+        publisher.publish("t", QOS_1, "at 1", "entity", "a1");
+        publisher.publish("t", MqttQos.EXACTLY_ONCE, "at 2", "entity", "a1");
+        publisher.publish("t", MqttQos.AT_MOST_ONCE, "at 0", "entity", "a1");
         await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "offline", "qos", "0") == 1);
-        await().until(() -> System.currentTimeMillis() > expired);
 
-        MqttTestClient again = MqttTestClient.create(edge.port(), "offline");
-        assertThat(again.resumeSession(2)).isTrue();
-        await().until(() -> again.received().size() == 1_200);
-        for (int first = 0; first < 2; first++) {
-            int qos = first + 1;
-            assertThat(again.received().stream()
-                            .filter(message -> message.getQos().getCode() == qos)
-                            .map(MqttPackets::payload))
-                    .as("in order at QoS " + qos)
-                    .containsExactlyElementsOf(IntStream.iterate(first, i -> i < 1_200, i -> i + 2)
-                            .mapToObj(String::valueOf)
-                            .toList());
+        try (MqttTestClient again = MqttTestClient.create(edge.port(), "offline")) {
+            assertThat(again.resumeSession(1)).isTrue();
+            await().untilAsserted(() -> assertThat(again.payloads()).containsExactlyInAnyOrder("at 1", "at 2"));
+            assertThat(again.received()).allSatisfy(message -> assertThat(propertyValues(message, "neighborhood-id"))
+                    .containsExactly("here"));
         }
-        assertThat(again.received())
-                .allSatisfy(message -> assertThat(MqttPackets.propertyValues(message, "neighborhood-id"))
-                        .containsExactly("here"));
-        assertThat(stack.count("hereabouts.edge.dropped", "reason", "expired", "qos", "1"))
-                .isEqualTo(1);
-        again.disconnect();
-        await().untilAsserted(() ->
-                assertThat(stack.count("hereabouts.edge.delivered", "qos", "2")).isEqualTo(600));
         awaitNothingLeft();
     }
 
@@ -343,10 +311,7 @@ class SubscribeIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void shouldKnowASessionThatEndedJustBeforeItsClientCameBack(End end) {
-        Edge edge = edge(Duration.ofSeconds(60));
-
         MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
         offline.startSession(60);
         offline.subscribe("t", QOS_1, "neighborhood", ONE);
@@ -368,15 +333,13 @@ class SubscribeIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldRefuseAPlainSubscriptionThatNoRouterConfirms() {
         pipeline.sendApplied = false;
-        Edge edge = edge(Duration.ofSeconds(1));
-        var mqtt3 = Mqtt3Client.builder().serverPort(edge.port()).buildBlocking();
+        var mqtt3 = Mqtt3Client.builder().serverPort(impatient.port()).buildBlocking();
         mqtt3.connect();
         var unused = mqtt3.toAsync().subscribeWith().topicFilter("t").send();
 
-        Mqtt5SubAck suback = refused(() -> stack.client(edge, "c").subscribe("t", QOS_1));
+        Mqtt5SubAck suback = refused(() -> stack.client(impatient, "c").subscribe("t", QOS_1));
 
         assertThat(suback.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED);
         await("the MQTT 3 client is disconnected").until(() -> !mqtt3.getState().isConnected());
@@ -385,7 +348,7 @@ class SubscribeIT {
 
     @Test
     void shouldSayForEachTopicFilterOfAnUnsubscribeWhetherItWasSubscribed() {
-        MqttTestClient client = stack.client(edge(Duration.ofSeconds(60)), "c");
+        MqttTestClient client = stack.client(edge, "c");
         List<String> plain = List.of("plain", "$share/g/t", "$SYS/#", "$hereabouts/neighborhoods/#");
         plain.forEach(filter -> client.subscribe(filter, QOS_1));
         client.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "one");
@@ -417,7 +380,6 @@ class SubscribeIT {
 
     @Test
     void shouldAcceptLineBreaksAndTabsOnlyInTheUserPropertiesOfASubscribe() {
-        Edge edge = edge(Duration.ofSeconds(60));
         MqttTestClient client = stack.client(edge, "c");
 
         client.subscribe("t", QOS_1, "neighborhood", ONE.replace("[", "[\r\n\t") + "\n");

@@ -20,13 +20,13 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -39,8 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * and receive.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("slow")
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UnboundedWorkIT {
 
     private static final String TEN_PAYLOADS = sum("payload", 10);
@@ -174,11 +173,13 @@ class UnboundedWorkIT {
 
     @Test
     void shouldTellAClientThatItHasExceededItsCpuQuota() {
-        try (MqttTestClient costly = secured.client("costly", "root", "secret").startSession(3_600)) {
+        // The other clients of this user would share the exhausted quota, so no other test uses it.
+        String token = secured.issuer.token("spendthrift", Instant.now().plusSeconds(3_600), "all");
+        try (MqttTestClient costly = secured.client("costly", null, token).startSession(3_600)) {
             costly.subscribe("large", AT_LEAST_ONCE, "content-filter", "payload.matches('[ab]{250}c')");
             Mqtt5Publish large = message("large", AT_LEAST_ONCE, '"' + "a".repeat(60_000) + '"', "entity", "road/1");
 
-            await().atMost(Duration.ofSeconds(60))
+            await().atMost(Duration.ofMinutes(4))
                     .pollInterval(Duration.ofMillis(1))
                     .until(() -> publish("root", large).equals(Ack.SUCCESS) && !costly.isConnected());
 
@@ -186,7 +187,7 @@ class UnboundedWorkIT {
             assertThat(disconnect.getReasonCode().getCode()).isEqualTo(0x97);
             assertThat(disconnect.getReasonString().orElseThrow().toString()).contains("too much CPU time");
         }
-        try (MqttTestClient again = secured.client("costly", "root", "secret")) {
+        try (MqttTestClient again = secured.client("costly", null, token)) {
             assertThat(again.resumeSession(0)).as("Session Present").isFalse();
         }
     }

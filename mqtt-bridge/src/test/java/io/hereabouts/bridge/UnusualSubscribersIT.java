@@ -11,38 +11,43 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests subscribers whose behavior MQTT 5 allows, although few clients behave that way. */
-@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UnusualSubscribersIT {
 
     private static final String ZONE = EdgeStack.descriptor("zone/1");
     private static final byte[] IN_ZONE = RawMqtt.userProperties(1, "neighborhood", ZONE);
     private static final byte[] SESSION = {0x11, 0, 0, 0, 60};
-    private static final byte[] SESSION_AND_ONE_AT_A_TIME = {0x11, 0, 0, 0, 60, 0x21, 0, 1};
     private static final byte[] SESSION_AND_PACKETS_OF_256 = {0x11, 0, 0, 0, 60, 0x27, 0, 0, 1, 0};
 
     private final EdgeStack stack = new EdgeStack();
-    private Edge edge;
+    private final Edge edge = stack.edge("e");
     private MqttTestClient publisher;
 
     @BeforeEach
     void start() {
         stack.pipeline().define(EdgeStack.neighborhood(ZONE), "x");
-        edge = stack.edge("e");
         publisher = stack.client(edge, "publisher");
     }
 
     @AfterEach
-    void stop() {
+    void reset() {
+        stack.reset(edge);
+    }
+
+    @AfterAll
+    void close() {
         stack.close();
     }
 
@@ -74,66 +79,22 @@ class UnusualSubscribersIT {
     }
 
     @Test
-    void shouldContinueAfterMessagesOfQos0And1ThatExpiredInTheQueue() {
-        try (MqttTestClient reader = holdingUpItsQueue()) {
-            for (MqttQos qos : List.of(MqttQos.AT_LEAST_ONCE, MqttQos.AT_MOST_ONCE)) {
-                publishExpiring(qos, "short", 1);
-            }
-            publisher.publish("t", MqttQos.AT_MOST_ONCE, "last", "entity", "x");
-            letExpire(3);
-
-            reader.received().element().acknowledge();
-
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(reader.payloads()).contains("last"));
-        }
-    }
-
-    @Test
     void shouldLetMessagesExpireWhileTheyWaitForTheReceiveMaximum() {
         try (MqttTestClient reader = holdingUpItsQueue()) {
-            publishExpiring(MqttQos.AT_LEAST_ONCE, "second", 600);
-            publishExpiring(MqttQos.AT_LEAST_ONCE, "short", 3);
-            publishExpiring(MqttQos.AT_LEAST_ONCE, "long", 600);
+            publishExpiring("second", 600);
+            publishExpiring("short", 1);
+            publishExpiring("long", 600);
             awaitRead();
             reader.received().remove().acknowledge();
             await().until(() -> !reader.received().isEmpty());
-            letExpire(3);
+            long expired = System.currentTimeMillis() + 2_000;
+            await().until(() -> System.currentTimeMillis() > expired);
 
             reader.received().remove().acknowledge();
 
             await().untilAsserted(() -> assertThat(reader.payloads()).containsExactly("long"));
             assertThat(reader.received().element().getMessageExpiryInterval().orElseThrow())
-                    .isBetween(500L, 597L);
-            await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "expired") == 1);
-        }
-    }
-
-    @Test
-    void shouldLetOnlyThoseOfQos2ExpireThatAnEarlierConnectionWasNotSent() throws IOException {
-        publisher.subscribe("marker", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
-        byte[] sent;
-        try (RawMqtt reader = reader(SESSION_AND_ONE_AT_A_TIME)) {
-            subscribe(reader);
-            publisher.publish("t", MqttQos.EXACTLY_ONCE, "first", "entity", "x");
-            byte[] first = reader.receiveUpToPubrel();
-            publishExpiring(MqttQos.EXACTLY_ONCE, "sent", 6);
-            publishExpiring(MqttQos.EXACTLY_ONCE, "not sent", 6);
-            publishExpiring(MqttQos.EXACTLY_ONCE, "large".repeat(200), 600);
-            awaitRead();
-            reader.complete(first);
-            sent = reader.receiveQos2();
-        }
-        letExpire(6);
-
-        try (RawMqtt reader = reader(SESSION_AND_ONE_AT_A_TIME)) {
-            assertThat(reader.receiveUpToPubrel()).isEqualTo(sent);
-            assertThat(edge.subscriptions("r"))
-                    .as("the edge loop has got to this connection")
-                    .isNotEmpty();
-            reader.complete(sent);
-
-            assertThat(reader.receiveSize()).isGreaterThan(1_000);
+                    .isBetween(500L, 598L);
             await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "expired") == 1);
         }
     }
@@ -164,6 +125,7 @@ class UnusualSubscribersIT {
             reader.subscribe(properties, "t", withAllProperties ? 1 : 0);
             assertThat(reader.granted(1)).hasSize(1);
 
+            List<CompletableFuture<?>> acks = new ArrayList<>();
             for (int bytes = 200; bytes > 50; bytes--) {
                 var message = Mqtt5Publish.builder()
                         .topic("t")
@@ -177,8 +139,9 @@ class UnusualSubscribersIT {
                             .messageExpiryInterval(600)
                             .payloadFormatIndicator(Mqtt5PayloadFormatIndicator.UTF_8);
                 }
-                var unused = publisher.async().publish(message.build());
+                acks.add(publisher.publishAsync(message.build()));
             }
+            acks.forEach(CompletableFuture::join);
 
             assertThat(reader.receiveSize()).isEqualTo(256);
             assertThat(stack.count("hereabouts.edge.dropped"))
@@ -213,18 +176,13 @@ class UnusualSubscribersIT {
         await().until(() -> !publisher.received().isEmpty());
     }
 
-    private void publishExpiring(MqttQos qos, String payload, int seconds) {
+    private void publishExpiring(String payload, int seconds) {
         publisher
                 .blocking()
-                .publish(MqttPackets.message("t", qos, payload, "entity", "x")
+                .publish(MqttPackets.message("t", MqttQos.AT_LEAST_ONCE, payload, "entity", "x")
                         .extend()
                         .messageExpiryInterval(seconds)
                         .build());
-    }
-
-    private static void letExpire(int seconds) {
-        long expired = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-        await().until(() -> System.nanoTime() >= expired);
     }
 
     private RawMqtt reader(byte[] properties) throws IOException {

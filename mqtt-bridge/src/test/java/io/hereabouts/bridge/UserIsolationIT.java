@@ -20,18 +20,18 @@ import io.hereabouts.testkit.services.Tokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,11 +40,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what a user can take from other users, learn about the world model, and keep after a revocation. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
 class UserIsolationIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
     private static final String OWN_CHAT = "- {topics: 'chat/${username}'}";
+    private static final String AROUND_PARIS = "CIRCLE (2.35 48.85, 500)";
     private static final String GOLD =
             """
             {"stages": [{"categories": ["parking"], "filter": "properties.tier == 'gold'"}]}""";
@@ -64,12 +64,12 @@ class UserIsolationIT {
     @BeforeAll
     void start(@TempDir Path directory) {
         secured = new SecuredStack(directory);
-        file = secured.text() + MORE_ROLES;
+        file = "anonymous: {roles: [reader]}\n" + secured.text() + MORE_ROLES;
     }
 
     @BeforeEach
     void restoreTheFile() {
-        reload(file);
+        secured.apply(file);
     }
 
     @AfterEach
@@ -89,7 +89,7 @@ class UserIsolationIT {
         MqttTestClient alice = client(secured.edge, "filler", "alice").connect();
         MqttTestClient testator = connectWithWill(
                 client(secured.edge, "testator", "alice"),
-                retained("alice", "will").extend().payload(new byte[60_000]).build(),
+                retained("alice", "will").extend().payload(new byte[20_000]).build(),
                 0);
         List<Ack> answers = IntStream.range(0, 67)
                 .mapToObj(i -> alice.publishAsync(retained("alice", "m" + i)).join())
@@ -112,19 +112,21 @@ class UserIsolationIT {
         await("the will is not retained").until(() -> secured.refused("publish", "retained_full") > refused);
     }
 
-    @Test
-    void shouldLeaveConnectionsToOtherUsers() {
+    /** A null user stands for the anonymous clients, which all count as one user. */
+    @ParameterizedTest
+    @CsvSource({"alice, secret", ","})
+    void shouldLeaveConnectionsToOtherUsers(@Nullable String user, @Nullable String password) {
         Edge small = open(secured.another(
                 "small",
                 edge -> edge.listen(new Listeners(
                         "localhost", Map.of(MqttListener.TCP, 0), "/mqtt", Optional.empty(), 15, false))));
-        List<Integer> codes = IntStream.range(0, 15)
-                .mapToObj(i -> client(small, "many-" + i, "alice").tryConnect())
-                .toList();
+        IntFunction<Integer> connect = i -> open(MqttTestClient.builder(small.port(), "many-" + i)
+                        .credentials(user, password)
+                        .build())
+                .tryConnect();
+        List<Integer> codes = IntStream.range(0, 15).mapToObj(connect).toList();
         assertThat(codes).endsWith(0, 0x97, 0x97, 0x97);
-        assertThat(client(small, "many-0", "alice").tryConnect())
-                .as("a reconnect")
-                .isZero();
+        assertThat(connect.apply(0)).as("a reconnect").isZero();
 
         MqttTestClient bob = client(small, "one", "bob").connect();
         bob.subscribe("chat/bob", QOS_1);
@@ -176,7 +178,7 @@ class UserIsolationIT {
     @ParameterizedTest
     @CsvSource({"reader, 0x87", "watcher, 0x87", "reader surveyor, 0", "customer, 0"})
     void shouldGrantAStageFilterOnlyWithReadWorldOrForANamedNeighborhood(String roles, int code) {
-        reload(file.replace("  zone-17: ", "  gold: " + GOLD + "\n  zone-17: ")
+        secured.apply(file.replace("  zone-17: ", "  gold: " + GOLD + "\n  zone-17: ")
                 + "  customer: {subscribe: [{topics: parking/#, within: {neighborhoods: [gold]}}]}\n");
         MqttTestClient client = withRoles("filterer", roles.split(" ")).connect();
 
@@ -193,7 +195,7 @@ class UserIsolationIT {
         offline.subscribe("t", QOS_1, "neighborhood", GOLD);
         offline.disconnect();
 
-        reload(file.replace("[read-world]", "[write-world]"));
+        secured.apply(file.replace("[read-world]", "[write-world]"));
 
         assertThat(withRoles("away", "reader", "surveyor").resumeSession(0)).isFalse();
         assertThat(filtering.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
@@ -207,6 +209,35 @@ class UserIsolationIT {
         assertThat(subscribe(client, "t", "neighborhood", SecuredStack.ZONE).code())
                 .isEqualTo(0x87);
         assertThat(subscribe(client, "t", "geofence", "AROUND (5)").code()).isEqualTo(0x87);
+    }
+
+    @Test
+    void shouldGrantAGeofenceOnlyWhereTheGrantSaysSo() {
+        MqttTestClient root = client(secured.edge, "unfenced", "root").connect();
+        MqttTestClient reader = withRoles("fenced", "reader").connect();
+
+        assertThat(subscribe(root, "t", "geofence", AROUND_PARIS).code()).isEqualTo(0x87);
+        assertThat(subscribe(reader, "t", "geofence", AROUND_PARIS)).isEqualTo(Ack.SUCCESS);
+    }
+
+    @Test
+    void shouldBelieveAnyLocationUnlessTheUserIsPinned() {
+        MqttTestClient pinned = client(secured.edge, "pinned", "sign").connect();
+        MqttTestClient free = client(secured.edge, "free", "root").connect();
+        pinned.subscribe("alerts", QOS_1);
+        free.subscribe("alerts", QOS_1);
+        Mqtt5Publish move = message("hereabouts/location", QOS_1, "POINT (8.66 50.11)");
+        Mqtt5Publish fix = message("t", QOS_1, "", "entity", "car", "location", "POINT (8.66 50.11)");
+
+        for (Mqtt5Publish report : List.of(move, fix)) {
+            assertThat(pinned.publishAsync(report).join().code()).isEqualTo(0x87);
+            assertThat(free.publishAsync(report).join()).isEqualTo(Ack.SUCCESS);
+        }
+
+        free.publish("alerts", QOS_1, "for Frankfurt", "geofence", "CIRCLE (8.66 50.11, 500)");
+        free.publish("alerts", QOS_1, "for Paris", "geofence", AROUND_PARIS);
+        await().untilAsserted(() -> assertThat(free.payloads()).containsExactly("for Frankfurt"));
+        await().untilAsserted(() -> assertThat(pinned.payloads()).containsExactly("for Paris"));
     }
 
     @Test
@@ -227,7 +258,7 @@ class UserIsolationIT {
 
         member.subscribe("$share/open/trips/#", QOS_1);
         thief.subscribe("$share/open/trips/#", QOS_1);
-        reload(file.replace("[billing,", "[billing, open,"));
+        secured.apply(file.replace("[billing,", "[billing, open,"));
         assertThat(thief.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
         client(secured.edge, "taxi", "root").connect().publish("trips/1", QOS_1, "fare");
         await("one copy for each group").until(() -> member.received().size() == 4);
@@ -243,7 +274,7 @@ class UserIsolationIT {
         loseConnection(connectWithWill(client(secured.edge, "removed", "bob"), willAbout("bob"), 600));
         loseConnection(connectWithWill(client(secured.edge, "granted", "alice"), willAbout("alice"), 600));
 
-        reload(file.replace(OWN_CHAT, "").replace("  bob:", "  robert:"));
+        secured.apply(file.replace(OWN_CHAT, "").replace("  bob:", "  robert:"));
 
         await().until(() -> revokedWills() == revoked + 3 && reader.payloads().contains("alice"));
         assertThat(reader.payloads()).containsExactly("alice");
@@ -258,9 +289,9 @@ class UserIsolationIT {
 
         // Three reloads take longer than the edge needs to check all sessions.
         for (int i = 0; i < 3; i++) {
-            reload(file.replace("  bob:", "  robert:"));
+            secured.apply(file.replace("  bob:", "  robert:"));
         }
-        reload(file);
+        secured.apply(file);
 
         assertThat(client(secured.edge, "offline", "bob").resumeSession(0)).isTrue();
     }
@@ -274,18 +305,21 @@ class UserIsolationIT {
     }
 
     @Test
-    void shouldAuthorizeWillsOnTheEdgeThatAdoptsThem() {
+    void shouldAuthorizeTheWillsOfAStoppedEdgeAgainBeforePublishingThem() {
         MqttTestClient reader = willReader();
         double revoked = revokedWills();
+        List<String> users = List.of("bob", "alice");
         try (Edge first = secured.another("first")) {
-            for (String user : List.of("alice", "bob")) {
-                loseConnection(connectWithWill(client(first, "adopted-" + user, user), willAbout(user), 8));
+            for (String user : users) {
+                loseConnection(connectWithWill(client(first, "left-" + user, user), willAbout(user), 600));
             }
         }
-        reload(file.replace("  bob:", "  robert:"));
+        secured.apply(file.replaceFirst("(  bob:.*)driver", "$1watcher"));
 
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> revokedWills() > revoked && !reader.received().isEmpty());
+        // A Clean Start ends the session, and so makes its will due.
+        users.forEach(user -> client(secured.edge, "left-" + user, user).connect());
+
+        await().until(() -> revokedWills() > revoked && !reader.received().isEmpty());
         assertThat(reader.payloads()).containsExactly("alice");
     }
 
@@ -295,18 +329,12 @@ class UserIsolationIT {
         Tokens next = new Tokens();
         Files.writeString(secured.directory.resolve("next.json"), next.keySet());
 
-        reload(file.replace("keys.json", "next.json"));
+        secured.apply(file.replace("keys.json", "next.json"));
 
         assertThat(client.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x87);
         String token = next.token("rotated", Instant.now().plusSeconds(600), "reader");
         assertThat(open(secured.client("rotated", null, token)).resumeSession(0))
                 .isTrue();
-    }
-
-    private void reload(String text) {
-        double before = secured.stack.count("hereabouts.edge.security.reloads", "outcome", "applied");
-        secured.replace(text + "# " + before);
-        await().until(() -> secured.stack.count("hereabouts.edge.security.reloads", "outcome", "applied") > before);
     }
 
     private double revokedWills() {
@@ -344,7 +372,7 @@ class UserIsolationIT {
     }
 
     private static Mqtt5Publish retained(String user, String name) {
-        return message("traffic/" + user + "/" + name, QOS_1, "x".repeat(1_000_000), "entity", "vehicle/" + user)
+        return message("traffic/" + user + "/" + name, QOS_1, "x".repeat(15_000), "entity", "vehicle/" + user)
                 .extend()
                 .retain(true)
                 .build();
