@@ -11,11 +11,11 @@ import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.BoundedConnector;
 import io.hereabouts.runtime.ops.BufferingHandler;
-import io.hereabouts.runtime.ops.HttpStatusException;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.javalin.Javalin;
+import io.javalin.http.HandlerType;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,16 +25,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the login endpoints on an HTTP server that has no Kafka and no edge behind it. */
+/** Tests logins, and the requests of those who are logged in, on an HTTP server that has no Kafka and no edge behind it. */
 class LoginsTest {
 
     private static final String HASH = hash("secret");
@@ -47,6 +51,8 @@ class LoginsTest {
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final AtomicInteger slowRequests = new AtomicInteger();
+    private final CompletableFuture<String> slowAnswer = new CompletableFuture<>();
     private URI endpoint;
 
     @BeforeEach
@@ -67,10 +73,14 @@ class LoginsTest {
                     javalin.jetty.addConnector((jetty, http) -> new BoundedConnector(jetty, http, "127.0.0.1", 0));
                     javalin.jetty.modifyServer(jetty -> jetty.setHandler(new BufferingHandler(Request.MAX_BODY_BYTES)));
                     logins.addTo(javalin.routes);
-                    javalin.routes.exception(HttpStatusException.class, (e, http) -> http.status(e.status()));
+                    new Routes(javalin.routes, logins).addSelfAuthorizing(HandlerType.GET, "/api/slow", request -> {
+                        slowRequests.incrementAndGet();
+                        return slowAnswer.join();
+                    });
                 })
                 .start();
         started.add(server::stop);
+        started.add(() -> slowAnswer.complete("the test has ended"));
         endpoint = URI.create("http://127.0.0.1:" + server.port() + "/api/session");
     }
 
@@ -131,6 +141,28 @@ class LoginsTest {
         await().until(() -> post("ann", "secret", "").statusCode() == 200);
 
         assertThat(userOf(cookie)).isEmpty();
+    }
+
+    @Test
+    void shouldServeOthersWhileOneUserHasAllItsRequestsOpen() throws Exception {
+        String ann = logIn("ann", "");
+        for (int i = 0; i < 64; i++) {
+            var unused = requestSlowly(ann);
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> slowRequests.get() == 64);
+
+        assertThat(requestSlowly(ann).get(1, TimeUnit.MINUTES)).isEqualTo(429);
+        CompletableFuture<Integer> ofBob = requestSlowly(logIn("bob", ""));
+        await().atMost(Duration.ofMinutes(1)).until(() -> slowRequests.get() == 65);
+        slowAnswer.complete("at last");
+        assertThat(ofBob.get()).isEqualTo(200);
+    }
+
+    private CompletableFuture<Integer> requestSlowly(String cookie) {
+        HttpRequest request = HttpRequest.newBuilder(endpoint.resolve("slow"))
+                .header("Cookie", cookie)
+                .build();
+        return client.sendAsync(request, HttpResponse.BodyHandlers.discarding()).thenApply(HttpResponse::statusCode);
     }
 
     private String logIn(String user, String previousCookie) throws Exception {

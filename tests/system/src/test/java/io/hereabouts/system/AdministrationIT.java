@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -73,10 +74,13 @@ class AdministrationIT {
                   eve: {password: '%1$s', roles: [confined]}
                   max: {password: '%1$s', roles: [confined, device]}
                   map: {password: '%1$s', roles: [confined, surveyor]}
+                  guard: {password: '%1$s', roles: [guard]}
                 neighborhoods:
                   area: %2$s
+                  gates: {stages: [{categories: [gate]}]}
                 roles:
                   confined: {subscribe: [{topics: 'cars/#', within: {neighborhoods: [area]}, geofences: true}]}
+                  guard: {publish: [{topics: gates, about: {neighborhoods: [gates]}}]}
                   surveyor: {permissions: [read-world, write-world]}
                   operator: {permissions: [administer]}
                   device:
@@ -283,6 +287,20 @@ class AdministrationIT {
                                 "cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "detect", "exit", name, value))
                         .satisfies(refusal -> assertThat(Ack.of(refusal).code()).isEqualTo(0x87)));
         spy.subscribe("cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "detect", "exit", "geofence", "CIRCLE (0 0, 99)");
+    }
+
+    @Test
+    void shouldGrantPublishingAboutTheCurrentMembersOfANeighborhood() throws Exception {
+        MqttTestClient guard = client(first, "guard", "guard").connect();
+        Callable<Integer> publish =
+                () -> guard.publishAsync("gates", 1, "", "gate/1").join().code();
+        assertThat(publish.call()).isEqualTo(0x87);
+
+        as("map").expect(200, "PUT", "entities/gate%2F1", "{'type':'Feature','categories':['gate'],'geometry':null}");
+        await().until(publish, code -> code == 0);
+
+        as("map").expect(204, "DELETE", "entities/gate%2F1", "");
+        await().until(publish, code -> code == 0x87);
     }
 
     @Test

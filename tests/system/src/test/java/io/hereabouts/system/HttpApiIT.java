@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -90,7 +91,7 @@ class HttpApiIT {
                                 "security.file",
                                 securityFile("leaver").toString(),
                                 "security.reload",
-                                "1s"),
+                                "100ms"),
                         Map.of()),
                 metrics);
         console = URI.create("http://127.0.0.1:" + stack.startConsole(metrics).port());
@@ -362,25 +363,19 @@ class HttpApiIT {
     @Test
     void shouldRefuseUnknownParametersAndFieldsAtEveryEndpoint() throws Exception {
         ApiClient root = as("root");
-        JsonNode paths = new ObjectMapper()
-                .readTree(root.send("GET", "openapi.json", "").body())
-                .required("paths");
-        for (Map.Entry<String, JsonNode> path : paths.properties()) {
-            String url = path.getKey().substring("/api/".length()).replaceAll("\\{\\w+}", "0");
-            for (String method : List.of("GET", "PUT", "POST", "DELETE")) {
-                JsonNode operation = path.getValue().get(method.toLowerCase(Locale.ROOT));
-                // Without console.background-tiles, the console does not serve that path.
-                if (operation == null || url.startsWith("background/")) {
-                    continue;
-                }
-                assertThat(error(root.expect(400, method, url + "?colour=red", "")))
-                        .startsWith("colour: unknown parameter, expected ");
-                if (!operation.has("requestBody")
-                        || operation.at("/requestBody/content").has("application/json")) {
-                    String body = url.startsWith("entities/") ? "{'type':'Feature','colour':1}" : "{'colour':1}";
-                    assertThat(error(root.expect(400, method, url, body)))
-                            .containsAnyOf("colour", "does not accept a body");
-                }
+        for (Operation operation : operations()) {
+            String method = operation.method();
+            String url = operation.url();
+            assertThat(error(root.expect(400, method, url + "?colour=red", "")))
+                    .startsWith("colour: unknown parameter, expected ");
+            JsonNode declared = operation.definition().path("requestBody");
+            boolean takesJson =
+                    declared.isMissingNode() || declared.path("content").has("application/json");
+            // A PATCH looks for its entity before it reads the body.
+            if (takesJson && !method.equals("PATCH")) {
+                String body = method.equals("PUT") ? "{'type':'Feature','colour':1}" : "{'colour':1}";
+                assertThat(error(root.expect(400, method, url, body)))
+                        .containsAnyOf("colour", "does not accept a body");
             }
         }
         assertThat(root.send("HEAD", "world", "").statusCode()).isEqualTo(200);
@@ -392,18 +387,41 @@ class HttpApiIT {
                 .isEqualTo(200);
     }
 
+    /** Each request comes from a user who has all permissions but one. */
     @Test
-    void shouldKeepPermissionsApart() throws Exception {
+    void shouldDemandItsPermissionAtEveryEndpoint() throws Exception {
+        Map<String, String> demanding = Map.of(
+                "read-world", "GET (world|entities|tiles).*|POST resolve",
+                "write-world", "\\w+ uploads.*|(PUT|PATCH|DELETE) entities/0",
+                "read-state", "GET (state|overview|events).*|POST state",
+                "administer", "\\w+ (edges|routers|clients|subscriptions).*|POST state/forget|DELETE state/0");
         ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
-        for (String path :
-                List.of("world", "world/at", "world/clusters", "entities", "entities/gate%2F1", "tiles/0/0/0")) {
-            anonymous.expect(401, "GET", path, "");
-            writer.expect(403, "GET", path, "");
+        List<String> withoutPermission = new ArrayList<>();
+
+        for (Operation operation : operations()) {
+            if (!operation.url().equals("session")) {
+                anonymous.expect(401, operation.method(), operation.url(), "");
+            }
+            String request = operation.method() + " " + operation.url();
+            Optional<String> permission = demanding.keySet().stream()
+                    .filter(each -> request.matches(demanding.get(each)))
+                    .findAny();
+            if (permission.isPresent()) {
+                assertThat(error(as("no-" + permission.get()).expect(403, operation.method(), operation.url(), "")))
+                        .contains(permission.get());
+            } else {
+                withoutPermission.add(operation.url());
+            }
         }
+
+        assertThat(withoutPermission).containsOnly("session", "constraint", "live", "publish", "explain");
+    }
+
+    @Test
+    void shouldPublishAndSubscribeOnlyWithinTheGrantsOfTheUser() throws Exception {
+        ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
         anonymous.expect(401, "POST", "live", "{'topicFilter':'open/#'}");
         anonymous.expect(401, "POST", "session", "{'user':'reader','password':'wrong'}");
-        reader.expect(403, "PUT", "entities/x", POINT);
-        reader.expect(403, "DELETE", "entities/gate%2F1", "");
         reader.expect(403, "POST", "live", "{'topicFilter':'#'}");
         reader.expect(403, "POST", "publish", "{'topic':'open/a'}");
         String fence = "{'properties':{'geofence':'ENTITY (unknown)'}}";
@@ -490,7 +508,6 @@ class HttpApiIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldEndStreamsWithLogoutAndWithTheirUser() throws Exception {
         ApiClient leaver = as("leaver");
         String cookie = leaver.send("POST", "session", "{'user':'leaver','password':'secret'}")
@@ -513,7 +530,6 @@ class HttpApiIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldLimitStreamsAndFreeThoseThatAreClosed() throws Exception {
         ApiClient greedy = as("greedy");
         String subscribe = "{'topicFilter':'open/c'}";
@@ -574,6 +590,26 @@ class HttpApiIT {
             writer.expect(204, "POST", "publish", "{'topic':'open/d','entity':'gate/1','payload':'served'}");
             reader.line(stream, "served");
         }
+    }
+
+    /** An operation of the OpenAPI document. Its URL is relative to {@code /api/}, and has 0 for each placeholder. */
+    private record Operation(String method, String url, JsonNode definition) {}
+
+    private static List<Operation> operations() throws Exception {
+        JsonNode document = new ObjectMapper()
+                .readTree(reader.send("GET", "openapi.json", "").body());
+        List<Operation> operations = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> path : document.required("paths").properties()) {
+            String url = path.getKey().substring("/api/".length()).replaceAll("\\{\\w+}", "0");
+            for (String method : List.of("GET", "PUT", "POST", "PATCH", "DELETE")) {
+                JsonNode definition = path.getValue().get(method.toLowerCase(Locale.ROOT));
+                // Without console.background-tiles, the console does not serve that path.
+                if (definition != null && !url.startsWith("background/")) {
+                    operations.add(new Operation(method, url, definition));
+                }
+            }
+        }
+        return operations;
     }
 
     /** Uploads a file in two parts, and returns the path of the upload. */
@@ -643,7 +679,15 @@ class HttpApiIT {
       %2$s: {password: '%1$s', roles: [read]}
       root: {password: '%1$s', roles: [read, write, administer]}
       idle: {password: '%1$s', roles: [none]}
+      no-read-world: {password: '%1$s', roles: [no-read-world]}
+      no-write-world: {password: '%1$s', roles: [no-write-world]}
+      no-read-state: {password: '%1$s', roles: [no-read-state]}
+      no-administer: {password: '%1$s', roles: [no-administer]}
     roles:
+      no-read-world: {permissions: [write-world, read-state, administer]}
+      no-write-world: {permissions: [read-world, read-state, administer]}
+      no-read-state: {permissions: [read-world, write-world, administer]}
+      no-administer: {permissions: [read-world, write-world, read-state]}
       administer: {permissions: [administer, read-state], subscribe: [{topics: 'open/#', geofences: true}]}
       none: {permissions: [write-world]}
       read: {permissions: [read-world], subscribe: [{topics: 'open/#'}]}
