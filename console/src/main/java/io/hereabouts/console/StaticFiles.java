@@ -2,7 +2,7 @@ package io.hereabouts.console;
 
 import io.hereabouts.console.http.Gzip;
 import io.hereabouts.console.http.Routes;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.edgeapi.admin.Edges;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 

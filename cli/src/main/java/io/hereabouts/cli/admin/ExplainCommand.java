@@ -16,7 +16,7 @@ import io.hereabouts.edgeapi.admin.Disclosure;
 import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.edgeapi.admin.Step;
 import io.hereabouts.edgeapi.admin.SubscriptionChecks;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;

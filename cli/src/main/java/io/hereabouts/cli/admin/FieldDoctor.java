@@ -5,7 +5,7 @@ import io.hereabouts.cli.common.Plural;
 import io.hereabouts.edgeapi.admin.EdgeClient;
 import io.hereabouts.field.FieldStatus;
 import io.hereabouts.field.journal.JournalDamage;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.net.URI;
 import java.util.ArrayList;

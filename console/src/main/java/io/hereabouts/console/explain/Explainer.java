@@ -12,7 +12,7 @@ import io.hereabouts.edgeapi.admin.SubscriptionChecks;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;

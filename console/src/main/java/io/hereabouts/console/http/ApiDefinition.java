@@ -1,9 +1,9 @@
 package io.hereabouts.console.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.runtime.ops.BufferingHandler;
-import io.hereabouts.runtime.ops.HttpStatusException;
-import io.hereabouts.runtime.ops.QueryParameters;
+import io.hereabouts.runtime.http.BufferingHandler;
+import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.QueryParameters;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;

@@ -7,7 +7,7 @@ import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.edgeapi.security.Permission;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.hereabouts.console.http;
 
 import io.hereabouts.console.config.ConsoleConfig;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import java.net.URI;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.model.text.Timestamps;
-import io.hereabouts.runtime.ops.AnswerBudget;
+import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

@@ -9,7 +9,7 @@ import io.hereabouts.console.map.Clusters;
 import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.AnswerBudget;
+import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.schemas.avro.StatePayload;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

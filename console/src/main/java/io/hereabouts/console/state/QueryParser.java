@@ -13,7 +13,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Decimals;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.world.CategoryWarning;

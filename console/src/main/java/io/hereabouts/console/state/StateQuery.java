@@ -8,7 +8,7 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.runtime.ops.AnswerBudget;
+import io.hereabouts.runtime.http.AnswerBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.hereabouts.console.tiles;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.edgeapi.security.Permission;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.javalin.http.HandlerType;
 import java.io.IOException;
 import java.io.InputStream;

@@ -9,7 +9,7 @@ import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.Category;
-import io.hereabouts.runtime.ops.Shares;
+import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.world.WorldUnavailableException;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;

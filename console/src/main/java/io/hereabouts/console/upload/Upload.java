@@ -1,7 +1,7 @@
 package io.hereabouts.console.upload;
 
 import io.hereabouts.console.http.Excerpt;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.world.importing.CountedFile;
 import io.hereabouts.world.importing.GtfsFeed;
 import io.hereabouts.world.importing.ReadProgress;

@@ -4,7 +4,7 @@ import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.world.importing.Feature.Bad;
 import io.hereabouts.world.importing.Feature.Entity;
 import io.hereabouts.world.importing.FeatureReader;

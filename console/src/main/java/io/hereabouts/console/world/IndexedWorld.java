@@ -1,7 +1,7 @@
 package io.hereabouts.console.world;
 
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.memory.InMemoryWorld;

@@ -8,7 +8,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.QueryParameters;
+import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.net.URI;
 import java.time.Instant;

@@ -18,7 +18,7 @@ import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.ogc.OgcAnswers;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.runtime.ops.AnswerBudget;
+import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StatePayload;

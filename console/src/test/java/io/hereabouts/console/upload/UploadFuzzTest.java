@@ -10,7 +10,7 @@ import com.code_intelligence.jazzer.mutation.annotation.NotNull;
 import com.code_intelligence.jazzer.mutation.annotation.WithLength;
 import io.hereabouts.console.http.Gzip;
 import io.hereabouts.console.http.Request;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.testkit.fuzz.InputLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -104,7 +104,7 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule onlyTheHttpServersSeeJetty = noClasses()
             .that()
-            .resideOutsideOfPackages("io.hereabouts.console..", "io.hereabouts.runtime.ops")
+            .resideOutsideOfPackages("io.hereabouts.console..", "io.hereabouts.runtime..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.eclipse.jetty..");

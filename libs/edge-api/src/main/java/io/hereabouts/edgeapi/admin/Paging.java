@@ -1,6 +1,6 @@
 package io.hereabouts.edgeapi.admin;
 
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import static io.hereabouts.edgeapi.security.HttpAuthenticator.basic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.password4j.BcryptFunction;
-import io.hereabouts.runtime.ops.HttpStatusException;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.testkit.services.Tokens;

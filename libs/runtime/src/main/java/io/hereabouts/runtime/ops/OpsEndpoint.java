@@ -1,5 +1,9 @@
 package io.hereabouts.runtime.ops;
 
+import io.hereabouts.runtime.http.BoundedConnector;
+import io.hereabouts.runtime.http.BufferingHandler;
+import io.hereabouts.runtime.http.QueryParameters;
+import io.hereabouts.runtime.http.Shares;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;

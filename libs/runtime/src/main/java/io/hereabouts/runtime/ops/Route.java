@@ -1,5 +1,6 @@
 package io.hereabouts.runtime.ops;
 
+import io.hereabouts.runtime.http.Shares;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;

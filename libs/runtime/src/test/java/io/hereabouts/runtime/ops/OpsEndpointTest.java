@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.testkit.process.StalledConnections;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.hereabouts.runtime.ops;
+package io.hereabouts.runtime.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.hereabouts.runtime.ops;
+package io.hereabouts.runtime.http;
 
 /** Thrown to reject an HTTP request with an error status. The message is sent to the client. */
 public final class HttpStatusException extends RuntimeException {

@@ -1,4 +1,4 @@
-package io.hereabouts.runtime.ops;
+package io.hereabouts.runtime.http;
 
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.ObjectMapper;

@@ -1,4 +1,4 @@
-package io.hereabouts.runtime.ops;
+package io.hereabouts.runtime.http;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.hereabouts.runtime.ops;
+package io.hereabouts.runtime.http;
 
 import io.hereabouts.model.text.Spelling;
 import java.net.URLDecoder;

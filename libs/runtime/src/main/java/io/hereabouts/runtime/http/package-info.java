@@ -1,0 +1,8 @@
+/**
+ * The HTTP server of every process, with the limits that protect it from slow or greedy clients. Start reading at
+ * {@link io.hereabouts.runtime.http.BufferingHandler}.
+ */
+@NullMarked
+package io.hereabouts.runtime.http;
+
+import org.jspecify.annotations.NullMarked;
