@@ -4,6 +4,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -15,15 +16,40 @@ import com.tngtech.archunit.lang.ArchRule;
 @AnalyzeClasses(packages = "io.hereabouts", importOptions = DoNotIncludeTests.class)
 class DependencyRulesTest {
 
-    private static final String[] FEATURES = {
-        "io.hereabouts.resolver..",
-        "io.hereabouts.router..",
-        "io.hereabouts.tracker..",
-        "io.hereabouts.bridge..",
-        "io.hereabouts.connectors..",
-        "io.hereabouts.field..",
-        "io.hereabouts.console.."
-    };
+    private static final String PROCESSES = "io.hereabouts.(bridge|router|resolver|tracker|console|field|connectors)..";
+
+    @ArchTest
+    static final ArchRule noProcessImportsAnotherExceptThatTheFieldEdgeExtendsTheEdge = slices().matching(PROCESSES)
+            .should()
+            .notDependOnEachOther()
+            .ignoreDependency(resideInAPackage("io.hereabouts.field.."), resideInAPackage("io.hereabouts.bridge.."));
+
+    @ArchTest
+    static final ArchRule layersImportOnlyDownward = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .ensureAllClassesAreContainedInArchitecture()
+            .layer("perf")
+            .definedBy("io.hereabouts.perf..")
+            .layer("testkit")
+            .definedBy("io.hereabouts.testkit..")
+            .layer("cli")
+            .definedBy("io.hereabouts.cli..")
+            .layer("processes")
+            .definedBy(PROCESSES)
+            .layer("libraries")
+            .definedBy("io.hereabouts.(model|schemas|runtime|world|edgeapi)..")
+            .whereLayer("perf")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("testkit")
+            .mayOnlyBeAccessedByLayers("perf")
+            .whereLayer("cli")
+            .mayOnlyBeAccessedByLayers("perf")
+            .whereLayer("processes")
+            .mayOnlyBeAccessedByLayers("cli", "perf");
+
+    @ArchTest
+    static final ArchRule packagesHaveNoCycles =
+            slices().matching("io.hereabouts.(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule modelSeesTheJdkAndGeometryOnly = classes()
@@ -37,14 +63,6 @@ class DependencyRulesTest {
                     "org.locationtech.jts..",
                     "net.sf.geographiclib..",
                     "org.jspecify..");
-
-    @ArchTest
-    static final ArchRule schemasAndRuntimeSeeNoFeature = noClasses()
-            .that()
-            .resideInAnyPackage("io.hereabouts.schemas..", "io.hereabouts.runtime..", "io.hereabouts.world..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(FEATURES);
 
     @ArchTest
     static final ArchRule overlaySeesTheModelOnly = noClasses()
@@ -61,20 +79,6 @@ class DependencyRulesTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching(".*\\.(KafkaProducer|KafkaConsumer|Admin|TopicReader|EdgeProducer)");
-
-    @ArchTest
-    static final ArchRule featuresDoNotSeeEachOther = slices().matching(
-                    "io.hereabouts.(resolver|router|bridge|connectors|tracker)..")
-            .should()
-            .notDependOnEachOther();
-
-    @ArchTest
-    static final ArchRule featuresDoNotSeeWhoWiresThem = noClasses()
-            .that()
-            .resideInAnyPackage(FEATURES)
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.hereabouts.cli..", "io.hereabouts.perf..", "io.hereabouts.testkit..");
 
     @ArchTest
     static final ArchRule onlyTheBridgeSeesTheBroker = noClasses()
@@ -94,24 +98,13 @@ class DependencyRulesTest {
                             "com.hivemq.extension.sdk..", "com.hivemq.embedded", "com.hivemq.client..")));
 
     @ArchTest
-    static final ArchRule onlyTheConsoleSeesItsServer = noClasses()
+    static final ArchRule onlyTheHttpServersSeeJettyAndJavalin = noClasses()
             .that()
-            .resideOutsideOfPackage("io.hereabouts.console..")
+            .resideOutsideOfPackages(
+                    "io.hereabouts.console..", "io.hereabouts.runtime.http", "io.hereabouts.runtime.ops")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("io.javalin..");
-
-    @ArchTest
-    static final ArchRule onlyTheHttpServersSeeJetty = noClasses()
-            .that()
-            .resideOutsideOfPackages("io.hereabouts.console..", "io.hereabouts.runtime..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("org.eclipse.jetty..");
-
-    @ArchTest
-    static final ArchRule packagesHaveNoCycles =
-            slices().matching("io.hereabouts.(**)").should().beFreeOfCycles();
+            .resideInAnyPackage("org.eclipse.jetty..", "io.javalin..");
 
     /**
      * Besides the PostGIS world model, {@code perf} may use JDBC to measure against its own SQL, and {@code testkit} to
