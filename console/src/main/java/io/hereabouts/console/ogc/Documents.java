@@ -36,7 +36,6 @@ final class Documents {
     private static final String CONFORMANCE = "http://www.opengis.net/spec/ogcapi-features-1/1.0/conf/";
     private static final String CRS84 = "http://www.opengis.net/def/crs/OGC/1.3/CRS84";
 
-    /** The body of a response and its media type. */
     record Document(String mediaType, JsonNode content) {}
 
     private final String root;

@@ -13,7 +13,6 @@ import org.locationtech.jts.geom.Envelope;
  */
 final class StateCollection extends FeatureCollection {
 
-    /** The id of this collection. */
     static final String ID = "state";
 
     /**

@@ -152,7 +152,6 @@ public final class StateTable implements EntityStates {
         }
     }
 
-    /** Removes all entities. */
     synchronized void clear() {
         byId.clear();
         byPlace = PlaceIndex.EMPTY;

@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Audit {
 
-    /** The name of the audit logger. */
     public static final String LOGGER = "hereabouts.audit";
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);

@@ -5,7 +5,6 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 /** The result of authenticating a CONNECT. */
 public sealed interface AuthenticationResult permits AuthenticationResult.Admitted, AuthenticationResult.Denied {
 
-    /** The client is admitted with this ACL. */
     record Admitted(Admission admission, Acl acl) implements AuthenticationResult {}
 
     /**

@@ -28,7 +28,6 @@ final class LoginRateLimiter {
         return used(address, now) > BURST - 1;
     }
 
-    /** Records a failed login from the address. */
     public synchronized void failed(String address, long now) {
         buckets.put(address, new Bucket(used(address, now) + 1, now));
     }

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
  */
 public final class AnswerBudget {
 
-    /** The budget for a page of a list. */
     public static final int PAGE_BYTES = 4 << 20;
 
     /** The maximum size of any answer. It is enough for a geometry with a million positions. */
@@ -34,7 +33,6 @@ public final class AnswerBudget {
         this.left = bytes;
     }
 
-    /** Returns the budget for a page of a list. */
     public static AnswerBudget ofPage(ObjectMapper json) {
         return new AnswerBudget(json, PAGE_BYTES);
     }

@@ -7,7 +7,6 @@ public final class DaemonThreads {
 
     private DaemonThreads() {}
 
-    /** Returns a factory of daemon threads that all have the given name. */
     public static ThreadFactory named(String name) {
         return task -> {
             Thread thread = new Thread(task, name);

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  */
 public record TableSample(List<String> columns, List<Map<String, String>> rows) {
 
-    /** The maximum number of rows in a sample. */
     public static final int MAX_ROWS = 10_000;
 
     /** The maximum number of bytes of a file that are read for a sample. */
