@@ -13,7 +13,7 @@ import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
@@ -119,8 +119,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 demands,
                 gateways,
                 registry);
-        var table = new ClientAttributes(
-                new ClientLocations(config.edge().edgeSettings().locationMaxAge()));
+        var table =
+                new ClientTable(new ClientLocations(config.edge().edgeSettings().locationMaxAge()));
         var router = new LocalRouter(edgeConfig, loop, edgeMetrics, table, members, demands, gateways::isAnyOnline);
         var subscriptions = router.subscriptions;
         var stored = new JournalSessions(edgeConfig, run, loop, thread, store, space::hasFailed);

@@ -2,7 +2,7 @@ package io.hereabouts.field;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
@@ -80,7 +80,7 @@ final class LocalRouter implements Subscriptions.Requests {
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
-            ClientAttributes sessions,
+            ClientTable sessions,
             StoredMembers members,
             Demands demands,
             BooleanSupplier inContact) {

@@ -13,7 +13,7 @@ import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -71,7 +71,7 @@ public final class Broker {
             Security security,
             Publishing publishing,
             PublicationLookup lookup,
-            ClientAttributes table,
+            ClientTable table,
             Subscriptions subscriptions,
             DeliveryDispatcher dispatcher,
             SharedSubscriptions shared,

@@ -20,7 +20,7 @@ import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.retained.RetainedPublications;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
@@ -109,8 +109,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 interests::isFlushed);
         var sessionTopic = new SessionTopic(lifecycle, fencing, config, run, loop, producers.kafkaDown());
 
-        var table =
-                new ClientAttributes(new ClientLocations(config.edgeSettings().locationMaxAge()));
+        var table = new ClientTable(new ClientLocations(config.edgeSettings().locationMaxAge()));
         var backpressure = Backpressure.start(
                 config.edge(),
                 run,

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.AppliedPositions;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -75,7 +75,7 @@ final class CatchUp {
     private final DeliveryLog logs;
     private final Subscriptions subscriptions;
     private final Outboxes outboxes;
-    private final ClientAttributes sessions;
+    private final ClientTable sessions;
     private final LongSupplier consumed;
     private final Map<EdgeId, Scan> scans = new LinkedHashMap<>();
 
@@ -110,7 +110,7 @@ final class CatchUp {
             DeliveryLog logs,
             Subscriptions subscriptions,
             Outboxes outboxes,
-            ClientAttributes sessions,
+            ClientTable sessions,
             LongSupplier consumed) {
         this.edge = subscriptions.edge();
         this.logs = logs;
@@ -324,7 +324,8 @@ final class CatchUp {
         // Event detection is skipped unless a session that subscribes to events is catching up, because here it has to
         // visit every session that subscribes to the event "cross".
         boolean detects = !deliveries.isEmpty()
-                && outboxes.fanOut.events.clients().stream().anyMatch(sessions::isCatchingUp);
+                && outboxes.fanOut.events.clients().stream()
+                        .anyMatch(client -> sessions.of(client).isCatchingUp());
         for (Routed routed : deliveries) {
             cohort = scan.moveTo(routed.ref().offset(), cohort);
             Delivery delivery = routed.delivery();

@@ -2,7 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.avro.Delivery;
@@ -39,7 +39,7 @@ public final class DeliveryDispatcher {
     private volatile LogPosition position;
 
     public DeliveryDispatcher(
-            ClientAttributes sessions,
+            ClientTable sessions,
             Subscriptions subscriptions,
             Outboxes outboxes,
             DeliveryLog logs,

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.LruCache;
@@ -43,7 +43,7 @@ final class ExactTests {
     private static final long MAX_CACHE_BYTES = 32L << 20;
     private static final int ACCOUNT_BYTES = 180;
 
-    private static final ClientAttributes.Abort TOO_COSTLY = new ClientAttributes.Abort(
+    private static final ClientTable.Abort TOO_COSTLY = new ClientTable.Abort(
             "too_costly",
             ReasonCode.QUOTA_EXCEEDED,
             "the session has ended because its geofences and content filters take too much CPU time; use simpler ones");
@@ -86,7 +86,7 @@ final class ExactTests {
 
     private final Conditions.Findings findings = new FilterFailures();
     private final SubscriptionTable table;
-    private final ClientAttributes sessions;
+    private final ClientTable sessions;
     private final EdgeMetrics metrics;
     private final CpuQuotas quotas;
     private final LruCache<String, Account> accounts =
@@ -95,7 +95,7 @@ final class ExactTests {
     private ContentFilter.@Nullable Input input;
     private long messages;
 
-    ExactTests(SubscriptionTable table, ClientAttributes sessions, EdgeMetrics metrics, CpuQuotas quotas) {
+    ExactTests(SubscriptionTable table, ClientTable sessions, EdgeMetrics metrics, CpuQuotas quotas) {
         this.table = table;
         this.sessions = sessions;
         this.metrics = metrics;
@@ -174,7 +174,7 @@ final class ExactTests {
                     // Only this session is ended. Stopping the edge would not help, because the edge that restores the
                     // session would fail on the same message.
                     LOG.error("Unexpected error while testing a message for client {}", client, e);
-                    sessions.abort(client, ClientAttributes.Abort.BUG);
+                    sessions.abort(client, ClientTable.Abort.BUG);
                     return false;
                 } finally {
                     account.quota.stop();

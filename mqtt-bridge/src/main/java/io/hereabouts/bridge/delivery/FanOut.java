@@ -2,9 +2,10 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
@@ -41,7 +42,7 @@ public final class FanOut {
     private static final int MAX_WITHOUT_INDEX = 32;
 
     final Events events;
-    final ClientAttributes sessions;
+    final ClientTable sessions;
 
     /** The clients that connected with {@code upgrade-qos}, whose sessions treat QoS 0 publications as QoS 1. */
     private final Set<String> upgrading = new HashSet<>();
@@ -58,7 +59,7 @@ public final class FanOut {
      */
     public FanOut(
             SubscriptionTable table,
-            ClientAttributes sessions,
+            ClientTable sessions,
             EdgeMetrics metrics,
             CpuQuotas quotas,
             UserPropertyNames names) {
@@ -67,7 +68,8 @@ public final class FanOut {
         this.sessions = sessions;
         this.metrics = metrics;
         this.tests = new ExactTests(table, sessions, metrics, quotas);
-        this.events = new Events(metrics, Events.MAX_BYTES, sessions::userOf, sessions::isCatchingUp);
+        Predicate<String> isCatchingUp = client -> sessions.of(client).isCatchingUp();
+        this.events = new Events(metrics, Events.MAX_BYTES, sessions::userOf, isCatchingUp);
         table.addListener(events);
     }
 
@@ -136,9 +138,10 @@ public final class FanOut {
         for (Detected event : detected) {
             Subscription subscription = event.subscription();
             if (!isLocal(subscription, publication) && tests.passesContentFilter(subscription, message)) {
+                Grants grants = sessions.of(subscription.client()).grants();
                 overlapping
                         .computeIfAbsent(subscription.client(), client -> new Recipients())
-                        .detected(event, () -> sessions.mayReadTopic(subscription.client(), publication.getTopic()));
+                        .detected(event, () -> grants.mayReadTopic(publication.getTopic()));
             }
         }
         overlapping.forEach((client, matches) -> matches.addTo(recipients, qosFor(client, message)));
@@ -239,7 +242,7 @@ public final class FanOut {
     }
 
     public boolean isConnected(String client) {
-        return sessions.isConnected(client);
+        return sessions.of(client).isConnected();
     }
 
     /**
@@ -275,6 +278,6 @@ public final class FanOut {
      * @param key the message's entity id, or else its publication id
      */
     public @Nullable String chooseMember(List<String> clients, String key) {
-        return Rendezvous.choose(clients, Rendezvous.hash(key), Rendezvous::hash, sessions::isConnected);
+        return Rendezvous.choose(clients, Rendezvous.hash(key), Rendezvous::hash, this::isConnected);
     }
 }

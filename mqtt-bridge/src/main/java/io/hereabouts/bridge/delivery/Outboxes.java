@@ -143,7 +143,7 @@ public final class Outboxes {
      */
     public void sendUnstored(List<Subscription> matching, Publication publication) {
         String client = matching.get(0).client();
-        if (!fanOut.sessions.isConnected(client)) {
+        if (!fanOut.sessions.of(client).isConnected()) {
             return;
         }
         List<Integer> identifiers = matching.stream()

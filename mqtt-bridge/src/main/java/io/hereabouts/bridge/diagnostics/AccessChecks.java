@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.diagnostics;
 
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.edgeapi.admin.Disclosure;
 import io.hereabouts.edgeapi.admin.Step;
@@ -23,9 +23,9 @@ import java.util.Optional;
 public final class AccessChecks {
 
     private final Security security;
-    private final ClientAttributes clients;
+    private final ClientTable clients;
 
-    public AccessChecks(Security security, ClientAttributes clients) {
+    public AccessChecks(Security security, ClientTable clients) {
         this.security = security;
         this.clients = clients;
     }
@@ -45,7 +45,7 @@ public final class AccessChecks {
                     "the world model has no entity " + entity + ", and with edge.strict-entities the edge refuses"
                             + " messages about it"));
         }
-        StoredAdmission admission = clients.admissionOf(client);
+        StoredAdmission admission = clients.of(client).admission();
         if (topic == null || admission == null) {
             return steps;
         }

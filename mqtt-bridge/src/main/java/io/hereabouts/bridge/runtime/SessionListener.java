@@ -2,7 +2,7 @@ package io.hereabouts.bridge.runtime;
 
 /**
  * Receives the life cycle events of sessions, for a feature that keeps state for each session. Listeners are called on
- * the edge loop, in the order of their list, after {@link ClientAttributes} has been updated.
+ * the edge loop, in the order of their list, after {@link ClientTable} has been updated.
  */
 public interface SessionListener {
 

@@ -2,8 +2,10 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
@@ -18,6 +20,7 @@ import io.hereabouts.schemas.avro.StoredAdmission;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Sessions are checked when the file changes and when they are restored. This class also sets the
- * {@linkplain ClientAttributes.Grants grants} of each session, so it must be the first session listener. Confined to
- * the edge loop.
+ * {@link Grants} of each session, so it must precede the session listeners that use them. Confined to the edge loop.
  */
 public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
 
@@ -53,7 +55,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
     private final Security security;
-    private final ClientAttributes table;
+    private final ClientTable table;
     private final SubscriptionTable subscriptions;
     private final Set<String> unchecked = new LinkedHashSet<>();
 
@@ -68,7 +70,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
             EdgeLoop loop,
             EdgeMetrics metrics,
             Security security,
-            ClientAttributes table,
+            ClientTable table,
             SubscriptionTable subscriptions) {
         this.config = config;
         this.loop = loop;
@@ -122,15 +124,20 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     @Override
     public void removed(String client) {
         outdatedSince.remove(client);
-        table.setGrants(client, null);
     }
 
     private void setGrants(String client) {
-        StoredAdmission stored = table.admissionOf(client);
-        security.access().ifPresent(access -> table.setGrants(client, new SessionGrants(access, client, stored)));
+        ClientAttributes attributes = table.of(client);
+        Optional<AccessControl> access = security.access();
+        if (access.isPresent()) {
+            table.grant(client, new SessionGrants(access.get(), client, attributes.admission()));
+        } else if (attributes.user() == null) {
+            // A session that has a user began at an edge with a security file, and gains no rights by moving here.
+            table.grant(client, Grants.ALL);
+        }
     }
 
-    private static final class SessionGrants implements ClientAttributes.Grants {
+    private static final class SessionGrants implements Grants {
         private final AccessControl access;
         private final String client;
         private final @Nullable StoredAdmission stored;
@@ -174,7 +181,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     }
 
     private void check(String client, AccessControl access, SessionService sessions) {
-        StoredAdmission stored = table.admissionOf(client);
+        StoredAdmission stored = table.of(client).admission();
         if (stored == null) {
             return;
         }
@@ -183,7 +190,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         if (!access.hasSameAcl(admission, stored.getAclDigest())) {
             // A connected client is left to the authenticator, which disconnects it at once with a more specific reason
             // code.
-            if (table.isConnected(client) || isInGracePeriod(client)) {
+            if (table.of(client).isConnected() || isInGracePeriod(client)) {
                 checkLater(client);
                 return;
             }
@@ -192,7 +199,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
             reason = "a share name of the client's subscriptions is now reserved for others";
         } else if (!subscriptions.ofClient(client).stream()
                 .allMatch(each -> access.mayUseStageFilters(admission, each.constraint()))) {
-            if (!table.isConnected(client) && isInGracePeriod(client)) {
+            if (!table.of(client).isConnected() && isInGracePeriod(client)) {
                 checkLater(client);
                 return;
             }

@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.Acknowledgement;
-import io.hereabouts.bridge.runtime.ClientAttributes;
-import io.hereabouts.bridge.runtime.ClientAttributes.Abort;
+import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.runtime.ClientTable.Abort;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.runtime.session.StoredClaim;
@@ -29,7 +29,7 @@ final class SessionCoordinator implements OwnClaim.Driver {
     private final Connects connects;
     private final SessionTransfer transfer;
     private final OrphanedPages orphans;
-    private final ClientAttributes table;
+    private final ClientTable table;
     private final EdgeMetrics metrics;
     private boolean draining;
 
@@ -40,7 +40,7 @@ final class SessionCoordinator implements OwnClaim.Driver {
             Connects connects,
             SessionTransfer transfer,
             OrphanedPages orphans,
-            ClientAttributes table,
+            ClientTable table,
             EdgeMetrics metrics) {
         this.claims = claims;
         this.lifecycle = lifecycle;

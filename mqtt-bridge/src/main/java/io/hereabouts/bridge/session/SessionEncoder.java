@@ -4,7 +4,7 @@ import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionEncoder {
 
-    private final ClientAttributes sessions;
+    private final ClientTable sessions;
     private final Subscriptions subscriptions;
     private final DeliveryDispatcher deliveries;
     private final Wills wills;
     private final StoredSessions registry;
 
     SessionEncoder(
-            ClientAttributes sessions,
+            ClientTable sessions,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
             Wills wills,
@@ -110,7 +110,7 @@ final class SessionEncoder {
         if (hasCursor) {
             // The admission is stored even if the session has ended, because the edge that publishes a remaining will
             // has to authorize it.
-            Optional.ofNullable(sessions.admissionOf(own.client))
+            Optional.ofNullable(sessions.of(own.client).admission())
                     .or(() -> wills.of(own.client).stream().findFirst().map(ClientWill::admission))
                     .ifPresent(admission -> parts.put(SessionKey.ADMISSION, admission));
         }

@@ -8,7 +8,7 @@ import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
@@ -63,7 +63,7 @@ final class SessionLifecycle {
     private final Executor loop;
     private final InstantSource clock;
     private final EdgeMetrics metrics;
-    private final ClientAttributes table;
+    private final ClientTable table;
     private final Subscriptions subscriptions;
     private final DeliveryDispatcher deliveries;
     private final List<SessionListener> listeners;
@@ -83,7 +83,7 @@ final class SessionLifecycle {
             Executor loop,
             InstantSource clock,
             EdgeMetrics metrics,
-            ClientAttributes table,
+            ClientTable table,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
             List<SessionListener> listeners,
@@ -108,19 +108,15 @@ final class SessionLifecycle {
         return directory;
     }
 
-    /**
-     * Records the admission and the user of a new or restored session. The user must stay the same until the session is
-     * removed, because the session's share of each budget is charged to that user.
-     */
+    /** Records the admission and the user of a new or restored session. */
     private void identify(OwnClaim own, @Nullable StoredAdmission admission) {
-        table.setAdmission(own.client, admission);
-        table.setUser(own.client, admission == null ? own.claim.getUser() : admission.getUser());
+        table.add(own.client, admission == null ? own.claim.getUser() : admission.getUser(), admission);
     }
 
     /** Returns how the client of the claim's session was authenticated; null if that was not recorded. */
     @Nullable
     StoredAdmission admissionOf(OwnClaim own) {
-        return table.admissionOf(own.client);
+        return table.of(own.client).admission();
     }
 
     private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
@@ -206,7 +202,7 @@ final class SessionLifecycle {
                 String reason = "a stored subscription is invalid: " + e.getMessage();
                 table.abort(
                         stored.client(),
-                        new ClientAttributes.Abort("invalid_session", ReasonCode.UNSPECIFIED_ERROR, reason));
+                        new ClientTable.Abort("invalid_session", ReasonCode.UNSPECIFIED_ERROR, reason));
                 return;
             }
             subscriptions.restore(subscription, now);
@@ -263,7 +259,7 @@ final class SessionLifecycle {
         }
         session.connection = connection;
         expiries.remove(own);
-        table.setAdmission(own.client, identity.admission());
+        table.admit(own.client, identity.admission());
         session.expiryBeforeConnect = session.expirySeconds;
         session.expirySeconds = request.expirySeconds();
         session.received.persistent(session.isPersistent());
@@ -376,8 +372,7 @@ final class SessionLifecycle {
         subscriptions.removeClient(own.client);
         table.locations().put(own.client, null, clock.millis());
         listeners.forEach(listener -> listener.removed(own.client));
-        table.setUser(own.client, null);
-        table.setAdmission(own.client, null);
+        table.remove(own.client);
     }
 
     /** Passes on the claims whose offline sessions have expired since the last call. */

@@ -5,7 +5,7 @@ import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.publish.PublicationLookup;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -63,7 +63,7 @@ public final class SessionService {
             EdgeLoop loop,
             EdgeMetrics metrics,
             SessionStore store,
-            ClientAttributes table,
+            ClientTable table,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
             SharedSubscriptions shared,

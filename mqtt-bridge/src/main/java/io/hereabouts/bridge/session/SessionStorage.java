@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.Wills;
 import java.util.concurrent.CompletableFuture;
@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 final class SessionStorage implements SubscriptionService.Storage {
 
     private final OwnClaims claims;
-    private final ClientAttributes table;
+    private final ClientTable table;
     private final Wills wills;
     private final SessionWriter writer;
 
-    SessionStorage(OwnClaims claims, ClientAttributes table, Wills wills, SessionWriter writer) {
+    SessionStorage(OwnClaims claims, ClientTable table, Wills wills, SessionWriter writer) {
         this.claims = claims;
         this.table = table;
         this.wills = wills;
@@ -22,7 +22,7 @@ final class SessionStorage implements SubscriptionService.Storage {
 
     @Override
     public boolean isCurrent(String client, long connection) {
-        return table.isCurrent(client, connection);
+        return table.of(client).isCurrent(connection);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -47,7 +47,7 @@ public final class SubscriptionStore {
             EdgeMetrics metrics,
             InterestWriter writer,
             Generations generations,
-            ClientAttributes sessions) {
+            ClientTable sessions) {
         this.fencing = fencing;
         this.config = config;
         this.loop = loop;

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.subscription.Interests.Position;
 import io.hereabouts.bridge.subscription.PendingSubscription.State;
 import io.hereabouts.edgeapi.subscription.Subscription;
@@ -83,7 +84,7 @@ public final class Subscriptions {
             + " MiB, or exceed the user's share of that limit";
 
     private final EdgeId edge;
-    private final ClientAttributes sessions;
+    private final ClientTable sessions;
 
     /** The offsets of {@code filters} that routers have applied. Not private, because tests read it. */
     final AppliedPositions applied = new AppliedPositions();
@@ -121,7 +122,7 @@ public final class Subscriptions {
     public Subscriptions(
             EdgeId edge,
             Requests requests,
-            ClientAttributes sessions,
+            ClientTable sessions,
             List<Integer> generations,
             long retryMillis,
             long firstRequestId) {
@@ -280,9 +281,9 @@ public final class Subscriptions {
                 : "the neighborhood or ENTITY geofence was not resolved; details need the permission read-world";
     }
 
-    /** Returns whether the client may learn about a neighborhood; see {@link ClientAttributes#mayInspect}. */
+    /** Returns whether the client may learn about a neighborhood; see {@link Grants#mayInspect}. */
     public boolean mayInspect(String client, NeighborhoodId neighborhood) {
-        return sessions.mayInspect(client, neighborhood);
+        return sessions.of(client).grants().mayInspect(neighborhood);
     }
 
     /**
@@ -641,7 +642,7 @@ public final class Subscriptions {
     private void activated(PendingSubscription pendingSubscription) {
         Subscription wanted = pendingSubscription.wanted;
         Subscription present = table.get(wanted.key());
-        if (!sessions.isCatchingUp(wanted.client()) || (present != null && present.hasSameDeliveriesAs(wanted))) {
+        if (!sessions.of(wanted.client()).isCatchingUp() || (present != null && present.hasSameDeliveriesAs(wanted))) {
             ready(pendingSubscription);
         } else {
             pendingSubscription.state = State.ACTIVE;

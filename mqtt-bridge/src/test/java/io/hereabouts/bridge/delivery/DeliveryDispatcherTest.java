@@ -3,7 +3,8 @@ package io.hereabouts.bridge.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.TestPublications;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.subscription.Subscribing;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.subscription.Constraint;
@@ -37,7 +38,7 @@ class DeliveryDispatcherTest {
     private static final long START = 2;
 
     private final OutboxFixture edge = new OutboxFixture(config -> config);
-    private final ClientAttributes sessions = edge.sessions;
+    private final ClientTable sessions = edge.sessions;
     private final Subscriptions subscriptions = edge.subscriptions;
     private final List<Boolean> live = new ArrayList<>();
     private final DeliveryDispatcher dispatcher = new DeliveryDispatcher(
@@ -101,7 +102,7 @@ class DeliveryDispatcherTest {
                 .append(OLD, 12, ScriptedLog.publication("12", 1, 0), 1L)
                 .delivery());
         Outbox moved = new Outbox("moved", new Progress(OLD, 1, seen), edge.outboxes());
-        dispatcher.resume(moved);
+        resume(moved);
         RecordingLink link = connect(moved, 0);
         activate(1);
 
@@ -153,7 +154,7 @@ class DeliveryDispatcherTest {
     void shouldKeepTheDeliveriesAtWhichAMovedSessionWillGoOn() {
         receive(10, 11);
         Outbox moved = new Outbox("moved", new Progress(OLD, 0, new Watermarks()), edge.outboxes());
-        dispatcher.resume(moved);
+        resume(moved);
         receive(12, 13);
 
         assertThat(dispatcher.lowestNeeded()).isEqualTo(2);
@@ -178,7 +179,7 @@ class DeliveryDispatcherTest {
 
         subscriptions.restore(near(NORTH, "a", 1), 0);
         Outbox restored = dispatcher.decode("moved", stored, new LogPosition(from, hasMoved ? 0 : 1, new Watermarks()));
-        dispatcher.resume(restored);
+        resume(restored);
         dispatcher.catchUp();
         edge.log.answer();
         restored.connected(link, null, 0);
@@ -229,7 +230,7 @@ class DeliveryDispatcherTest {
                     0);
             activate(i + 1L);
             moved.add(new Outbox("c" + i, new Progress(OLD, i % 7, new Watermarks()), edge.outboxes()));
-            dispatcher.resume(moved.get(i));
+            resume(moved.get(i));
             dispatcher.catchUp();
             edge.log.answerWaiting();
         }
@@ -263,11 +264,17 @@ class DeliveryDispatcherTest {
      * Restores a connected session that has moved here and still reads its old edge's deliveries, and returns its link.
      * The session's interests are requested with the request ids 1, 2 and so on.
      */
+    private void resume(Outbox outbox) {
+        sessions.add(outbox.client, null, null);
+        sessions.grant(outbox.client, Grants.ALL);
+        dispatcher.resume(outbox);
+    }
+
     private RecordingLink moveHere(Subscription... restored) {
         receive(1, 2);
         List.of(restored).forEach(subscription -> subscriptions.restore(subscription, 0));
         Outbox moved = new Outbox("moved", new Progress(OLD, 0, new Watermarks()), edge.outboxes());
-        dispatcher.resume(moved);
+        resume(moved);
         RecordingLink link = new RecordingLink(100);
         moved.connected(link, null, 0);
         return link;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -253,8 +253,11 @@ class FanOutTest {
 
     private static List<Recipient> expand(
             SubscriptionTable table, List<Long> handles, Message message, Predicate<String> connected) {
-        ClientAttributes sessions = new ClientAttributes(table.locations());
-        Stream.of("m1", "m2", "m3", "m4", "c", "d").filter(connected).forEach(client -> sessions.connect(client, 1));
+        ClientTable sessions = new ClientTable(table.locations());
+        Stream.of("m1", "m2", "m3", "m4", "c", "d").filter(connected).forEach(client -> {
+            sessions.add(client, null, null);
+            sessions.connect(client, 1);
+        });
         return new FanOut(table, sessions, METRICS, new CpuQuotas(), UserPropertyNames.DEFAULT)
                 .expand(handles, message);
     }

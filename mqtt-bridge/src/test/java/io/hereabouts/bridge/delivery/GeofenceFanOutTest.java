@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.location.LastLocation;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -54,7 +54,7 @@ class GeofenceFanOutTest {
     private final SubscriptionTable table = new SubscriptionTable(locations);
     private long nanos;
     private long nanosPerTest;
-    private final ClientAttributes sessions = new ClientAttributes(locations);
+    private final ClientTable sessions = new ClientTable(locations);
     private final FanOut fanOut = new FanOut(
             table,
             sessions,

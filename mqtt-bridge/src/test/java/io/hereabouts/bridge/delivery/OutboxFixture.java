@@ -2,7 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.RequestLog;
@@ -37,7 +37,7 @@ public final class OutboxFixture {
     long now;
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    final ClientAttributes sessions = new ClientAttributes(new ClientLocations(Optional.empty()));
+    final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
     final Subscriptions subscriptions = new Subscriptions(EDGE, new RequestLog(), sessions, List.of(1), 1_000, 0);
     private final Outboxes outboxes;
 

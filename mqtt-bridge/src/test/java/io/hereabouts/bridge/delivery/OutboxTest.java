@@ -288,7 +288,7 @@ class OutboxTest {
     }
 
     private void offerUnread(String user, String client, int qos, int count) {
-        edge.sessions.setUser(client, user);
+        edge.sessions.add(client, user, null);
         edge.open(client).connected(new RecordingLink(1), null, 0);
         Routed routed = edge.log.append(OutboxFixture.EDGE, 0, publication("m", qos, qos == 0 ? LARGE : 0));
         for (int i = 0; i < count; i++) {

@@ -8,7 +8,7 @@ import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.location.LastLocation;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -39,7 +39,7 @@ class EdgeChecksTest {
     private final Random random = new Random(1);
     private final ClientLocations locations = new ClientLocations(Optional.empty());
     private final SubscriptionTable table = new SubscriptionTable(locations);
-    private final ClientAttributes clients = new ClientAttributes(locations);
+    private final ClientTable clients = new ClientTable(locations);
     private final FanOut fanOut = new FanOut(
             table,
             clients,
@@ -53,6 +53,7 @@ class EdgeChecksTest {
         for (int i = 0; i < 200; i++) {
             String client = (i % 20 == 0 ? UplinkProtocol.CLIENT_PREFIX : "c") + i;
             if (random.nextBoolean()) {
+                clients.add(client, null, null);
                 clients.connect(client, i);
             }
             if (random.nextInt(4) > 0) {

@@ -226,7 +226,7 @@ final class SimulatedClient {
             Subscription plain = Subscription.plain(
                     id, SubscribedFilter.parse(topic), new Subscription.Options(2, false, false, 0, null));
             toEdge(() -> {
-                if (edge.table.isCurrent(id, number)) {
+                if (edge.table.of(id).isCurrent(number)) {
                     var pending = new CompletableFuture<Runnable>();
                     pending.complete(Subscribing.begin(
                             edge.subscriptions,
@@ -240,7 +240,7 @@ final class SimulatedClient {
 
         private void suback(String topic) {
             edge.writer.whenStored(Objects.requireNonNull(edge.claims.get(id)), () -> {
-                if (edge.table.isCurrent(id, number)) {
+                if (edge.table.of(id).isCurrent(number)) {
                     toClient.add(() -> subscribed.putIfAbsent(topic, kafka.ends()));
                 }
             });

@@ -12,7 +12,7 @@ import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.PublicationLookup;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
 
     final EdgeId id;
-    final ClientAttributes table = new ClientAttributes(new ClientLocations(Optional.empty()));
+    final ClientTable table = new ClientTable(new ClientLocations(Optional.empty()));
     final OwnClaims claims;
     final Wills wills;
     final SessionWriter writer;

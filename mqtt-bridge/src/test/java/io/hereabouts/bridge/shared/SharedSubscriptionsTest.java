@@ -8,7 +8,7 @@ import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.ScriptedPeers;
@@ -46,7 +46,7 @@ class SharedSubscriptionsTest {
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final EdgeMetrics metrics = new EdgeMetrics(EdgeId.of("e"), meters);
-    private final ClientAttributes sessions = new ClientAttributes(new ClientLocations(Optional.empty()));
+    private final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
     private final Subscriptions subscriptions =
             new Subscriptions(HERE, new RequestLog(), sessions, List.of(1), 1_000, 0);
     private final ScriptedLog log = new ScriptedLog();
@@ -113,6 +113,7 @@ class SharedSubscriptionsTest {
                 .isEqualTo(BOTH);
         assertThat(deliver(0, LATER)).containsExactly(7L);
         assertThat(deliver(1, LATER)).as("nobody else has it").isEqualTo(BOTH);
+        sessions.add("c", null, null);
         sessions.connect("c", 1);
         assertThat(deliver(0, LATER)).isEqualTo(BOTH);
         assertThat(rerouted).hasSize(1);
@@ -126,6 +127,7 @@ class SharedSubscriptionsTest {
         assertThat(offered).isEmpty();
         assertThat(rerouted).hasSize(1);
 
+        sessions.add("d", null, null);
         sessions.connect("d", 1);
         assertThat(reassign()).isCompleted();
         assertThat(offered).containsExactly("d");

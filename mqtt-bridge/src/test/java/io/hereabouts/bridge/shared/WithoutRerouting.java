@@ -2,7 +2,7 @@ package io.hereabouts.bridge.shared;
 
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.FanOut;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
@@ -18,7 +18,7 @@ public final class WithoutRerouting {
     private WithoutRerouting() {}
 
     public static SharedSubscriptions of(
-            Peers peers, Subscriptions subscriptions, ClientAttributes table, DeliveryLog logs, EdgeMetrics metrics) {
+            Peers peers, Subscriptions subscriptions, ClientTable table, DeliveryLog logs, EdgeMetrics metrics) {
         RerouteWriter.Sink sink = (qos, key, publication, header) -> {
             throw new AssertionError("rerouted " + key);
         };

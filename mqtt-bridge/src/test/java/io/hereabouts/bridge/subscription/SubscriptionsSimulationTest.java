@@ -5,7 +5,7 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
@@ -34,7 +34,8 @@ class SubscriptionsSimulationTest {
     }
 
     private void simulate(Random random, String seed) {
-        ClientAttributes sessions = new ClientAttributes(new ClientLocations(Optional.empty()));
+        ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
+        List.of("c0", "c1", "c2").forEach(client -> sessions.add(client, null, null));
         Map<Interest, Integer> requested = new HashMap<>();
         List<long[]> ids = new ArrayList<>();
         Subscriptions.Requests requests = new Subscriptions.Requests() {

@@ -6,7 +6,8 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionsTest {
@@ -30,7 +32,7 @@ class SubscriptionsTest {
     private static final long TIMEOUT = 15_000;
 
     private final RequestLog requests = new RequestLog();
-    private final ClientAttributes sessions = new ClientAttributes(new ClientLocations(Optional.empty()));
+    private final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
     private final List<String> log = requests.log;
     private final Subscriptions subscriptions =
             new Subscriptions(EdgeId.of("e"), requests, sessions, List.of(1), RETRY, 0);
@@ -55,6 +57,12 @@ class SubscriptionsTest {
         subscriptions.commit(subscribing);
         log.clear();
         return subscribing;
+    }
+
+    @BeforeEach
+    void addSession() {
+        sessions.add("c", null, null);
+        sessions.grant("c", Grants.ALL);
     }
 
     @Test
@@ -371,7 +379,7 @@ class SubscriptionsTest {
                 null);
         activate(plain("first", "a"), 1);
         for (int i = 0; i < 1_400; i++) {
-            sessions.setUser("c" + i, "greedy");
+            sessions.add("c" + i, "greedy", null);
             PendingSubscription begun = begin(plain("c" + i, "a").with(large), 0);
             // Half of the subscriptions stay pending, because pending subscriptions count toward the limit too.
             if (i % 2 == 0) {
@@ -380,7 +388,7 @@ class SubscriptionsTest {
         }
         assertThat(log).last().asString().startsWith("refused c1399 97");
 
-        sessions.setUser("other", "other");
+        sessions.add("other", "other", null);
         begin(plain("other", "a").with(large), 0);
         assertThat(log).last().isEqualTo("ready other");
 
@@ -394,7 +402,7 @@ class SubscriptionsTest {
     void shouldChargeTheAreaOfAnEntityToTheUserWhoAskedFirst() {
         var entity = (Geofence.OfEntity) GeofenceCodec.read("ENTITY (zone/1)");
         for (String user : List.of("first", "second")) {
-            sessions.setUser(user, user);
+            sessions.add(user, user, null);
             begin(plain(user, "a").with(Constraint.of(null, Region.EARTH.id(), "", entity, null, null)), 0);
         }
         SubscriptionTable table = subscriptions.table();
@@ -421,8 +429,8 @@ class SubscriptionsTest {
 
     @Test
     void shouldRequestAnotherUsersInterestAheadOfOneUsersBacklog() {
-        sessions.setUser("greedy", "greedy");
-        sessions.setUser("other", "other");
+        sessions.add("greedy", "greedy", null);
+        sessions.add("other", "other", null);
         IntStream.range(0, 1_000).forEach(i -> begin(plain("greedy", "t/" + i), 0));
         assertThat(subscriptions.waitingInterests()).isEqualTo(RequestWindows.MAX_IN_FLIGHT);
 

@@ -1,0 +1,33 @@
+package io.hereabouts.bridge.runtime;
+
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+
+/** What a session may learn besides its deliveries. Grants also apply while the client is offline. */
+public interface Grants {
+
+    /** Denies everything. */
+    Grants NONE = always(false);
+
+    /** Allows everything; for an edge without a security file. */
+    Grants ALL = always(true);
+
+    /** Returns whether the client may learn the size and the members of a neighborhood, and the resolver's hints. */
+    boolean mayInspect(NeighborhoodId neighborhood);
+
+    /** Returns whether the client may receive every message with this topic name through a plain subscription. */
+    boolean mayReadTopic(String topic);
+
+    private static Grants always(boolean allowed) {
+        return new Grants() {
+            @Override
+            public boolean mayInspect(NeighborhoodId neighborhood) {
+                return allowed;
+            }
+
+            @Override
+            public boolean mayReadTopic(String topic) {
+                return allowed;
+            }
+        };
+    }
+}
