@@ -108,7 +108,6 @@ final class Lease {
         edges.put(Partitions.partitionOf(key, 1), key, null, /* user= */ null, () -> {});
     }
 
-    /** Retries the writes of the lease that have failed. */
     public void retry() {
         if (!lost) {
             edges.retry();

@@ -42,7 +42,6 @@ final class LeaseWatch implements AutoCloseable {
     /** True once the watch is closed or has reported a loss. Later records are ignored. */
     private volatile boolean done;
 
-    /** The cause for the loss of a lease. */
     public enum Loss {
         /** Another process has taken over the lease. */
         SUPERSEDED,

@@ -156,7 +156,6 @@ public record Listeners(
         }
     }
 
-    /** Returns the name of the setting for the port of this kind of listener. */
     static String key(MqttListener kind) {
         return switch (kind) {
             case TCP -> "mqtt.port";

@@ -104,7 +104,6 @@ public final class Connections implements AutoCloseable {
         health.watchThread("the pool that parses subscriptions", parsers);
     }
 
-    /** Stops the threads that parse wills and subscriptions. */
     @Override
     public void close() {
         parsers.shutdownNow();

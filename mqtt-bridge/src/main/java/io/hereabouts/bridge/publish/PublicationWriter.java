@@ -78,7 +78,6 @@ public final class PublicationWriter implements Publishing.Sink {
         return qos2Producer;
     }
 
-    /** Returns the generation to which publications are currently written. */
     public Generation generation() {
         return target.generation;
     }

@@ -9,7 +9,6 @@ public final class RefusedException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    /** The rule that was broken. */
     public enum Reason {
         SECOND_ENTITY,
         BAD_ENTITY,

@@ -158,7 +158,6 @@ public final class EdgeMetrics {
         latency[qos].record(Math.max(0, millis), TimeUnit.MILLISECONDS);
     }
 
-    /** Counts a retained message that is sent to a client. */
     public void retainedDelivered(int qos) {
         count("hereabouts.edge.retained.delivered", "qos", String.valueOf(qos));
     }
@@ -173,7 +172,6 @@ public final class EdgeMetrics {
         filterFailures.increment();
     }
 
-    /** Counts an event that was detected for a subscription. */
     public void event(Event event) {
         Objects.requireNonNull(events.get(event)).increment();
     }

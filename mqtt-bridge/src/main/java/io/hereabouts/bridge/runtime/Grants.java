@@ -5,7 +5,6 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 /** What a session may learn besides its deliveries. Grants also apply while the client is offline. */
 public interface Grants {
 
-    /** Denies everything. */
     Grants NONE = always(false);
 
     /** Allows everything; for an edge without a security file. */

@@ -54,7 +54,6 @@ final class OwnClaim {
         state = transition.target;
     }
 
-    /** Lets the driver perform the steps that are now possible for the client id. */
     void advance() {
         driver.advance(client);
     }

@@ -101,7 +101,6 @@ final class SessionCoordinator implements OwnClaim.Driver {
         connection.refuse("stopping", ReasonCode.SERVER_UNAVAILABLE, "the edge is stopping, connect to another edge");
     }
 
-    /** Handles the end of a connection; see {@link SessionService#closed}. */
     void closed(ClientConnection connection, boolean normal, long expirySeconds) {
         close(connection, normal, expirySeconds);
         advance(connection.request().client());

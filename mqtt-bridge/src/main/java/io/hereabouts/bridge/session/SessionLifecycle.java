@@ -72,7 +72,6 @@ final class SessionLifecycle {
     private final SessionWriter writer;
     private final ClientDirectory directory = new ClientDirectory();
 
-    /** The time at which each offline session expires. */
     private final Deadlines<OwnClaim> expiries = new Deadlines<>();
 
     /** The log of revoked sessions. Its rate limit is its own, so that a flood of denials cannot hide a loss. */

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class WrittenSession {
 
-    /** The kind of cursor that was written. */
     enum Cursor {
         NONE,
         WILLS_ONLY,

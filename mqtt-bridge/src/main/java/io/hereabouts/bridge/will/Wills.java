@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Wills {
 
-    /** Writes the publications of wills. */
     public interface Publisher {
         /**
          * Publishes a will. The result completes in a later task of the edge loop, when Kafka has stored the
