@@ -90,6 +90,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var run = RunId.random();
         var eventLoops = new EventLoopBarrier();
 
+        // The edge joins the cluster first, because it may use its edge id only while it holds the lease.
         var devices = lifecycle.own(new Devices(config, metrics));
         Generations initial = ClusterMember.checkTopics(config);
         Admin admin = Admin.create(config.kafka().base(config.clientId("admin")));
@@ -109,6 +110,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 interests::isFlushed);
         var sessionTopic = new SessionTopic(lifecycle, fencing, config, run, loop, producers.kafkaDown());
 
+        // The features that write publications to Kafka, and read deliveries from it.
         var table = new ClientTable(new ClientLocations(config.edgeSettings().locationMaxAge()));
         var backpressure = Backpressure.start(
                 config.edge(),
@@ -148,6 +150,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var dispatcher = new DeliveryDispatcher(
                 table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
 
+        // Sessions, subscribing and connections, which are the same on a field edge.
         var broker = new Broker(
                 lifecycle,
                 fencing,
@@ -177,6 +180,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 broker.statuses(),
                 generations));
 
+        // The sessions are restored now, so the edge can begin to serve them.
         store.withdrawStale();
         var control = new ControlRecords(
                 subscriptions, broker.subscribing(), broker.statuses(), metrics, broker.sessions()::interestsChanged);
