@@ -1,22 +1,12 @@
 package io.hereabouts.router;
 
-import org.jspecify.annotations.Nullable;
-
 /**
- * The name of the Kafka topic for the deliveries of one edge, and the cached results of the last checks of whether that
- * Kafka topic exists, and of its size limit. Thread-safe.
+ * The name of the Kafka topic for the deliveries of one edge, and the cached result of the last check of whether that
+ * Kafka topic exists. Thread-safe.
  */
 final class EdgeTopic {
 
-    /**
-     * The value of {@code max.message.bytes}.
-     *
-     * @param readAt the {@link System#nanoTime} at which the value was read
-     */
-    record Limit(long bytes, long readAt) {}
-
     private final String name;
-    private volatile @Nullable Limit limit;
     private volatile boolean exists;
 
     /**
@@ -37,16 +27,6 @@ final class EdgeTopic {
 
     boolean exists() {
         return exists;
-    }
-
-    /** Returns the size limit of the Kafka topic, or null if it has never been read. */
-    @Nullable
-    Limit limit() {
-        return limit;
-    }
-
-    void limit(Limit read) {
-        limit = read;
     }
 
     void seen() {

@@ -20,12 +20,6 @@ interface EdgeTopics {
      */
     boolean checkExists(EdgeTopic topic);
 
-    /**
-     * Returns whether a delivery of this many bytes is within {@code max.message.bytes} of the edge's Kafka topic, or
-     * true if that setting cannot be read. Kafka is asked only for a large delivery, and at most once a second.
-     */
-    boolean accepts(EdgeTopic topic, int bytes);
-
     /** Returns whether an edge has renewed its lease within {@code router.edge-timeout}. */
     boolean isAlive(EdgeId edge);
 

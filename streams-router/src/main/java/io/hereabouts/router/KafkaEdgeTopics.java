@@ -1,7 +1,6 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -9,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -19,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -40,11 +37,6 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
     private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration NEGATIVE_CACHE_TTL = Duration.ofSeconds(1);
-
-    private static final Duration LIMIT_CACHE_TTL = Duration.ofSeconds(1);
-
-    /** The size in bytes up to which a delivery is assumed to fit any Kafka topic, so that Kafka need not be asked. */
-    private static final int SMALL_DELIVERY_BYTES = 128 << 10;
 
     private final TopicCatalogue catalogue;
     private final Admin admin;
@@ -76,47 +68,6 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
             return false;
         }
         return update(topic, admin.describeTopics(List.of(topic.name())).topicNameValues());
-    }
-
-    @Override
-    public boolean accepts(EdgeTopic topic, int bytes) {
-        if (bytes <= SMALL_DELIVERY_BYTES) {
-            return true;
-        }
-        EdgeTopic.Limit limit = topic.limit();
-        if (limit == null || System.nanoTime() - limit.readAt() > LIMIT_CACHE_TTL.toNanos()) {
-            long before = limit == null ? TopicCatalogue.MAX_DELIVERY_BATCH_BYTES : limit.bytes();
-            limit = new EdgeTopic.Limit(readLimit(topic.name()).orElse(before), System.nanoTime());
-            topic.limit(limit);
-            if (limit.bytes() != before) {
-                logLimit(topic.name(), before, limit.bytes());
-            }
-        }
-        return bytes + TopicCatalogue.DELIVERY_OVERHEAD_BYTES <= limit.bytes();
-    }
-
-    private Optional<Long> readLimit(String topic) {
-        try {
-            return Optional.ofNullable(TopicAdmin.settingsOf(admin, topic).get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG))
-                    .map(Long::valueOf);
-        } catch (ExecutionException e) {
-            LOG.debug("Failed to read max.message.bytes of Kafka topic {}", topic, e);
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
-        }
-    }
-
-    private static void logLimit(String topic, long before, long now) {
-        if (now < TopicCatalogue.MAX_DELIVERY_BATCH_BYTES) {
-            LOG.error(
-                    "{}: max.message.bytes is {}, expected at least {}; larger deliveries to this edge are dropped",
-                    topic,
-                    now,
-                    TopicCatalogue.MAX_DELIVERY_BATCH_BYTES);
-        } else if (before < TopicCatalogue.MAX_DELIVERY_BATCH_BYTES) {
-            LOG.warn("{}: max.message.bytes is {} now, so large deliveries are no longer dropped", topic, now);
-        }
     }
 
     @Override

@@ -215,9 +215,6 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 500);
         settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) STALL_TIMEOUT.toMillis());
         settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) STALL_TIMEOUT.toMillis() / 2);
-        if (config.guarantee() == RouterConfig.Guarantee.EXACTLY_ONCE) {
-            settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
-        }
         return new KafkaConsumer<>(settings);
     }
 

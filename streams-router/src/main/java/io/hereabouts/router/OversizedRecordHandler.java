@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Drops a record that Kafka has rejected as too large. The record would otherwise stop the router again after every
- * restart, and with it the deliveries to all edges. This happens to a dead letter, or to a delivery if the router may
- * not {@linkplain EdgeTopics#accepts read the limit} beforehand. The class is public because Kafka Streams instantiates
- * it. Thread-safe.
+ * restart, and with it the deliveries to all edges. This happens if {@code max.message.bytes} of an edge's Kafka
+ * topic, or of the dead letters, is lower than planned. The class is public because Kafka Streams instantiates it.
+ * Thread-safe.
  */
 public final class OversizedRecordHandler implements ProductionExceptionHandler {
 
@@ -29,12 +29,9 @@ public final class OversizedRecordHandler implements ProductionExceptionHandler 
 
     private volatile @Nullable Owner owner;
 
-    /** Registers the handler, except with transactions, which cannot be committed after a rejected record. */
     static void addTo(Properties settings, RouterConfig config, RouterMetrics metrics) {
-        if (config.guarantee() != RouterConfig.Guarantee.EXACTLY_ONCE) {
-            settings.put(StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG, OversizedRecordHandler.class);
-            settings.put(OWNER, new Owner(config.topics().deadLetters(), metrics));
-        }
+        settings.put(StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG, OversizedRecordHandler.class);
+        settings.put(OWNER, new Owner(config.topics().deadLetters(), metrics));
     }
 
     @Override

@@ -220,8 +220,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
                 matches.handles(index),
                 matches.handleCount(index),
                 publication.value());
-        if (value.length > TopicCatalogue.MAX_DELIVERY_BYTES || !edges.accepts(topic, value.length)) {
-            // Kafka would reject this record, which would kill the stream thread again after every restart.
+        if (value.length > TopicCatalogue.MAX_DELIVERY_BYTES) {
             metrics.deliveryTooLarge();
             return;
         }

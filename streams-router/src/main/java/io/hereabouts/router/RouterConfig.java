@@ -16,12 +16,9 @@ import java.util.List;
  * @param applicationId the prefix of the name of the consumer group. Routers with the same id divide the partitions
  *     among themselves.
  * @param threads the number of stream threads, from 1 to 256
- * @param guarantee the processing guarantee of Kafka Streams
  * @param commitInterval the interval between offset commits, which limits how much is routed twice after a crash
  * @param sessionTimeout the time without a heartbeat after which Kafka assigns a router's partitions to other routers;
  *     at least 300 ms
- * @param transactionTimeout the time for which the open transaction of a killed router hides the records written after
- *     it. It applies only with {@link Guarantee#EXACTLY_ONCE}, and must exceed the commit interval.
  * @param edgeCheckInterval the interval between checks of whether the Kafka topics of the edges still exist
  * @param edgeTimeout the time without a heartbeat after which an edge no longer gets the publications of a shared
  *     subscription group that has other edges; at least 1 s
@@ -31,24 +28,10 @@ public record RouterConfig(
         TopicCatalogue topics,
         String applicationId,
         int threads,
-        Guarantee guarantee,
         Duration commitInterval,
         Duration sessionTimeout,
-        Duration transactionTimeout,
         Duration edgeCheckInterval,
         Duration edgeTimeout) {
-
-    /** The processing guarantee, which decides what happens to uncommitted publications when a router crashes. */
-    public enum Guarantee {
-        /**
-         * The next owner of a partition routes the uncommitted publications again, and the edges drop the duplicates.
-         */
-        AT_LEAST_ONCE,
-        /**
-         * Deliveries and offsets are committed in one Kafka transaction, so edges see a delivery only after the commit.
-         */
-        EXACTLY_ONCE
-    }
 
     private static final Duration MIN_SESSION = Duration.ofMillis(300);
     private static final Duration MIN_EDGE_TIMEOUT = Duration.ofSeconds(1);
@@ -61,11 +44,6 @@ public record RouterConfig(
         require(
                 sessionTimeout.compareTo(MIN_SESSION) >= 0,
                 "router.session-timeout is " + sessionTimeout + ", expected at least " + MIN_SESSION,
-                wrong);
-        require(
-                guarantee == Guarantee.AT_LEAST_ONCE || transactionTimeout.compareTo(commitInterval) > 0,
-                "router.commit-interval is " + commitInterval + ", expected less than router.transaction-timeout, "
-                        + transactionTimeout,
                 wrong);
         requirePositive("edgeCheckInterval", edgeCheckInterval, wrong);
         require(
@@ -89,10 +67,8 @@ public record RouterConfig(
                 topics.at(generation),
                 applicationId,
                 threads,
-                guarantee,
                 commitInterval,
                 sessionTimeout,
-                transactionTimeout,
                 edgeCheckInterval,
                 edgeTimeout);
     }
@@ -102,10 +78,7 @@ public record RouterConfig(
         return applicationId + topics.generation().suffix();
     }
 
-    /**
-     * Returns a builder with the defaults: one thread, at-least-once processing, a commit every second, and a session
-     * timeout of 10 s.
-     */
+    /** Returns a builder with the defaults: one thread, a commit every second, and a session timeout of 10 s. */
     public static Builder builder(KafkaConnection kafka, TopicCatalogue topics) {
         return new Builder(kafka, topics);
     }
@@ -116,10 +89,8 @@ public record RouterConfig(
         private final TopicCatalogue topics;
         private String applicationId;
         private int threads = 1;
-        private Guarantee guarantee = Guarantee.AT_LEAST_ONCE;
         private Duration commitInterval = Duration.ofSeconds(1);
         private Duration sessionTimeout = Duration.ofSeconds(10);
-        private Duration transactionTimeout = Duration.ofSeconds(4);
         private Duration edgeCheckInterval = Duration.ofSeconds(5);
         /** The default is three heartbeat intervals, because an edge sends a heartbeat every 10 s. */
         private Duration edgeTimeout = Duration.ofSeconds(30);
@@ -140,11 +111,6 @@ public record RouterConfig(
             return this;
         }
 
-        public Builder guarantee(Guarantee value) {
-            guarantee = value;
-            return this;
-        }
-
         public Builder commitInterval(Duration value) {
             commitInterval = value;
             return this;
@@ -152,11 +118,6 @@ public record RouterConfig(
 
         public Builder sessionTimeout(Duration value) {
             sessionTimeout = value;
-            return this;
-        }
-
-        public Builder transactionTimeout(Duration value) {
-            transactionTimeout = value;
             return this;
         }
 
@@ -181,10 +142,8 @@ public record RouterConfig(
                     topics,
                     applicationId,
                     threads,
-                    guarantee,
                     commitInterval,
                     sessionTimeout,
-                    transactionTimeout,
                     edgeCheckInterval,
                     edgeTimeout);
         }

@@ -36,14 +36,9 @@ public final class StreamsSettings {
         s.put(StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG, StickyTaskAssignor.class.getName());
         s.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, 0);
 
-        if (config.guarantee() == RouterConfig.Guarantee.EXACTLY_ONCE) {
-            s.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
-            // The open transaction of a killed router hides all later records from readers until this timeout.
-            producer(s, ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, (int)
-                    config.transactionTimeout().toMillis());
-        } else {
-            s.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.AT_LEAST_ONCE);
-        }
+        // After a crash, the next owner of a partition routes the uncommitted publications again, and the edges discard
+        // the duplicates. Transactions would only delay the deliveries.
+        s.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.AT_LEAST_ONCE);
 
         long session = config.sessionTimeout().toMillis();
         consumer(s, ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, (int) session);

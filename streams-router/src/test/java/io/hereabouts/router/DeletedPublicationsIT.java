@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.router.RouterConfig.Guarantee;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -24,8 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests routers after Kafka has deleted publications that no router has read, as retention does if routers lag for too
@@ -128,9 +125,8 @@ class DeletedPublicationsIT {
     /**
      * The router's only thread stalls while it loads one partition, after it has routed some publications of the other.
      */
-    @ParameterizedTest
-    @EnumSource
-    void shouldDeliverOrCountEachPublicationWhenItStalled(Guarantee guarantee) throws Exception {
+    @Test
+    void shouldDeliverOrCountEachPublicationWhenItStalled() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch still = new CountDownLatch(1);
         CountDownLatch deleted = new CountDownLatch(1);
@@ -144,7 +140,7 @@ class DeletedPublicationsIT {
             }
             return takeOver.applyAsLong(sink);
         });
-        try (Router router = Router.launch(config(guarantee), meters, late)) {
+        try (Router router = Router.launch(config(), meters, late)) {
             publisher.publishNow(CAR, "a", "before");
             edge.await("before", SOON, () -> edge.log().received().containsKey("before"));
             begun.countDown();
@@ -177,12 +173,7 @@ class DeletedPublicationsIT {
     }
 
     private RouterConfig config() {
-        return config(Guarantee.AT_LEAST_ONCE);
-    }
-
-    private RouterConfig config(Guarantee guarantee) {
         return RouterConfig.builder(kafka, topics)
-                .guarantee(guarantee)
                 .commitInterval(Duration.ofMillis(100))
                 .build();
     }

@@ -3,7 +3,6 @@ package io.hereabouts.router;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.router.RouterConfig.Guarantee;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
@@ -22,7 +21,6 @@ class RouterConfigTest {
         RouterConfig config = RouterConfig.defaults(KAFKA, TOPICS);
         assertThat(config.applicationId()).isEqualTo("hereabouts.router");
         assertThat(config.threads()).isEqualTo(1);
-        assertThat(config.guarantee()).isEqualTo(Guarantee.AT_LEAST_ONCE);
         assertThat(config.commitInterval()).isEqualTo(Duration.ofSeconds(1));
         assertThat(config.sessionTimeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(config.edgeCheckInterval()).isEqualTo(Duration.ofSeconds(5));
@@ -33,8 +31,6 @@ class RouterConfigTest {
         assertThatThrownBy(() -> RouterConfig.builder(KAFKA, TOPICS)
                         .applicationId(" ")
                         .threads(0)
-                        .guarantee(Guarantee.EXACTLY_ONCE)
-                        .commitInterval(Duration.ofSeconds(10))
                         .sessionTimeout(Duration.ofMillis(10))
                         .edgeCheckInterval(Duration.ZERO)
                         .build())
@@ -43,7 +39,6 @@ class RouterConfigTest {
                         "applicationId is blank",
                         "router.threads",
                         "router.session-timeout",
-                        "router.commit-interval is PT10S, expected less than router.transaction-timeout, PT4S",
                         "\nedgeCheckInterval is PT0S, expected at least 1 ms");
     }
 
@@ -73,21 +68,14 @@ class RouterConfigTest {
 
     @Test
     void shouldTellKafkaStreamsWhatCorrectnessNeeds() {
-        Properties once = StreamsSettings.of(RouterConfig.defaults(KAFKA, TOPICS));
-        assertThat(once)
+        Properties settings = StreamsSettings.of(RouterConfig.defaults(KAFKA, TOPICS));
+        assertThat(settings)
                 .containsEntry("processing.guarantee", "at_least_once")
                 .containsEntry("max.task.idle.ms", -1L)
                 .containsEntry("num.standby.replicas", 0)
                 .containsEntry("group.protocol", "classic")
                 .containsEntry("main.consumer.auto.offset.reset", "none")
                 .containsEntry("producer.linger.ms", 0);
-        assertThat(once.get("task.assignor.class")).asString().endsWith(".StickyTaskAssignor");
-
-        Properties exactly = StreamsSettings.of(RouterConfig.builder(KAFKA, TOPICS)
-                .guarantee(Guarantee.EXACTLY_ONCE)
-                .build());
-        assertThat(exactly)
-                .containsEntry("processing.guarantee", "exactly_once_v2")
-                .containsEntry("producer.transaction.timeout.ms", 4000);
+        assertThat(settings.get("task.assignor.class")).asString().endsWith(".StickyTaskAssignor");
     }
 }

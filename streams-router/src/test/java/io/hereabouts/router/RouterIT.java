@@ -40,8 +40,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 class RouterIT {
@@ -172,26 +170,6 @@ class RouterIT {
     }
 
     @Test
-    void shouldRouteUnderExactlyOnceToo() throws Exception {
-        TopicCatalogue topics = topics("exactly.");
-        RouterConfig config = RouterConfig.builder(kafka, topics)
-                .guarantee(RouterConfig.Guarantee.EXACTLY_ONCE)
-                .commitInterval(Duration.ofMillis(50))
-                .build();
-        try (Router router = Router.launch(config, new SimpleMeterRegistry());
-                FilterWriter resolver = new FilterWriter(kafka, topics);
-                TestPublisher publisher = new TestPublisher(kafka, topics);
-                TestEdge e1 = TestEdge.open("e1", kafka, topics)) {
-            router.awaitRunning(SOON);
-            resolver.neighborhood(CENTRE, List.of("car-1", "car-2", "car-3", "car-4"));
-            e1.awaitApplied(resolver.interest(CENTRE, "#", "e1"), SOON);
-            publisher.publishNow("car-1", "a", "one");
-            publisher.publishNow("car-2", "a", "two");
-            e1.await("two deliveries", SOON, () -> e1.log().received().size() == 2);
-        }
-    }
-
-    @Test
     @Tag("slow")
     void shouldRouteAnEntityOfTenThousandNeighborhoods() throws Exception {
         TopicCatalogue topics = topics("hot.");
@@ -278,17 +256,14 @@ class RouterIT {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void shouldDropOnlyWhatExceedsTheLimitOfAnEdgesKafkaTopic(RouterConfig.Guarantee guarantee) throws Exception {
-        TopicCatalogue topics = topics("limit." + guarantee + ".");
+    @Test
+    void shouldDropOnlyWhatExceedsTheLimitOfAnEdgesKafkaTopic() throws Exception {
+        TopicCatalogue topics = topics("limit.");
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(List.of(topics.deliveriesOf(EdgeId.of("small")).with(ONE_MEGABYTE)));
         }
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
-        RouterConfig config =
-                RouterConfig.builder(kafka, topics).guarantee(guarantee).build();
-        try (Router router = Router.launch(config, meters);
+        try (Router router = Router.launch(RouterConfig.defaults(kafka, topics), meters);
                 FilterWriter resolver = new FilterWriter(kafka, topics);
                 TestPublisher publisher = new TestPublisher(kafka, topics);
                 TestEdge small = TestEdge.open("small", kafka, topics);

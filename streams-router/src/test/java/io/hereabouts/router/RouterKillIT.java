@@ -2,7 +2,6 @@ package io.hereabouts.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.router.RouterConfig.Guarantee;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
@@ -43,21 +42,10 @@ class RouterKillIT {
 
     @Test
     void shouldMissNothingThatWasReportedAsApplied() throws Exception {
-        try (RandomWorkload workload = run("kill.", KILLS, true, Guarantee.AT_LEAST_ONCE)) {
+        try (RandomWorkload workload = run("kill.", KILLS, true)) {
             System.out.println("RouterKillIT: kills " + KILLS + ", " + workload.stats());
             assertThat(workload.missed()).isEmpty();
             workload.assertNothingOutsideFilters();
-        }
-    }
-
-    @Test
-    @Tag("chaos")
-    void shouldMissNothingUnderExactlyOnce() throws Exception {
-        try (RandomWorkload workload = run("exactly.", CONTROL_KILLS, true, Guarantee.EXACTLY_ONCE)) {
-            System.out.println("RouterKillIT exactly_once_v2: kills " + CONTROL_KILLS + ", " + workload.stats());
-            assertThat(workload.missed()).isEmpty();
-            workload.assertNothingOutsideFilters();
-            assertThat(workload.edge().log().duplicates()).isZero();
         }
     }
 
@@ -68,8 +56,7 @@ class RouterKillIT {
         // The control is repeated because only about one kill in two causes a miss, so all kills of a run may be
         // harmless.
         for (int attempt = 1; attempt <= CONTROL_ATTEMPTS && missed == 0; attempt++) {
-            try (RandomWorkload workload =
-                    run("control" + attempt + ".", CONTROL_KILLS, false, Guarantee.AT_LEAST_ONCE)) {
+            try (RandomWorkload workload = run("control" + attempt + ".", CONTROL_KILLS, false)) {
                 System.out.println(
                         "RouterKillIT control, load switched off: kills " + CONTROL_KILLS + ", " + workload.stats());
                 missed = workload.missed().size();
@@ -78,13 +65,13 @@ class RouterKillIT {
         assertThat(missed).isPositive();
     }
 
-    private static RandomWorkload run(String prefix, int kills, boolean loads, Guarantee guarantee) throws Exception {
+    private static RandomWorkload run(String prefix, int kills, boolean loads) throws Exception {
         long seed = Long.getLong("hereabouts.router.seed", new Random().nextLong());
         System.out.println("RouterKillIT: random seed " + seed);
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + prefix, 4, (short) 1, Duration.ofHours(1));
         RandomWorkload workload = new RandomWorkload(kafka, topics, seed);
-        ChildProcess router = RouterMain.prepare(kafka, topics, loads, guarantee);
-        ChildProcess next = RouterMain.prepare(kafka, topics, loads, guarantee);
+        ChildProcess router = RouterMain.prepare(kafka, topics, loads);
+        ChildProcess next = RouterMain.prepare(kafka, topics, loads);
         try {
             router.sendLine();
             for (int kill = 0; kill < kills; kill++) {
@@ -102,7 +89,7 @@ class RouterKillIT {
                 workload.publishSome();
                 router = next;
                 router.sendLine();
-                next = RouterMain.prepare(kafka, topics, loads, guarantee);
+                next = RouterMain.prepare(kafka, topics, loads);
                 if (loads && kill % CHECK_EVERY == CHECK_EVERY - 1) {
                     workload.awaitRouted();
                     System.out.println("RouterKillIT: kills " + (kill + 1) + ", " + workload.stats());

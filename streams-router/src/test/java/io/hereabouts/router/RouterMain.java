@@ -1,6 +1,5 @@
 package io.hereabouts.router;
 
-import io.hereabouts.router.RouterConfig.Guarantee;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.process.ChildProcess;
@@ -19,10 +18,10 @@ final class RouterMain {
     private RouterMain() {}
 
     /** Starts the JVM, but not yet the router in it. */
-    static ChildProcess prepare(KafkaConnection kafka, TopicCatalogue topics, boolean loads, Guarantee guarantee) {
+    static ChildProcess prepare(KafkaConnection kafka, TopicCatalogue topics, boolean loads) {
         return Jvm.of("router", RouterMain.class)
                 .small(128)
-                .arguments(kafka.bootstrapServers(), topics.prefix(), topics.partitions(), loads, guarantee.name())
+                .arguments(kafka.bootstrapServers(), topics.prefix(), topics.partitions(), loads)
                 .start();
     }
 
@@ -30,22 +29,20 @@ final class RouterMain {
      * Returns a configuration with a short commit interval and session timeout, so that a test can kill many routers
      * quickly.
      */
-    static RouterConfig quick(KafkaConnection kafka, TopicCatalogue topics, Guarantee guarantee) {
+    static RouterConfig quick(KafkaConnection kafka, TopicCatalogue topics) {
         return RouterConfig.builder(kafka, topics)
-                .guarantee(guarantee)
                 .commitInterval(Duration.ofMillis(100))
                 .sessionTimeout(Duration.ofMillis(1500))
-                .transactionTimeout(Duration.ofSeconds(3))
                 .build();
     }
 
     /**
-     * Runs the router. The arguments are the bootstrap servers, topic prefix, number of partitions, whether to load
-     * {@code filters}, and the processing guarantee.
+     * Runs the router. The arguments are the bootstrap servers, topic prefix, number of partitions, and whether to load
+     * {@code filters}.
      */
     public static void main(String[] args) throws Exception {
         TopicCatalogue topics = new TopicCatalogue(args[1], Integer.parseInt(args[2]), (short) 1, Duration.ofHours(1));
-        RouterConfig config = quick(KafkaConnection.to(args[0]), topics, Guarantee.valueOf(args[4]));
+        RouterConfig config = quick(KafkaConnection.to(args[0]), topics);
         boolean loads = Boolean.parseBoolean(args[3]);
         if (!ParentProcess.awaitLine()) {
             return;

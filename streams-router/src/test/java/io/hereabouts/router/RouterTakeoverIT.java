@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.router.RouterConfig.Guarantee;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.avro.Owner;
@@ -65,7 +64,7 @@ class RouterTakeoverIT {
             changeAndPublish(workload, 3);
             first.close();
             changeAndPublish(workload, 6);
-            try (ChildProcess third = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE)) {
+            try (ChildProcess third = RouterMain.prepare(kafka, topics, true)) {
                 third.sendLine();
                 third.awaitReady();
                 changeAndPublish(workload, 6);
@@ -89,8 +88,8 @@ class RouterTakeoverIT {
         long seed = newSeed();
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "stall.", 4, (short) 1, Duration.ofHours(1));
         try (RandomWorkload workload = new RandomWorkload(kafka, topics, seed);
-                ChildProcess a = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE);
-                ChildProcess b = RouterMain.prepare(kafka, topics, true, Guarantee.AT_LEAST_ONCE)) {
+                ChildProcess a = RouterMain.prepare(kafka, topics, true);
+                ChildProcess b = RouterMain.prepare(kafka, topics, true)) {
             a.sendLine();
             a.awaitReady();
             b.sendLine();
@@ -214,7 +213,7 @@ class RouterTakeoverIT {
     }
 
     private static Router launch(TopicCatalogue topics) {
-        RouterConfig config = RouterMain.quick(kafka, topics, Guarantee.AT_LEAST_ONCE);
+        RouterConfig config = RouterMain.quick(kafka, topics);
         return Router.launch(config, new SimpleMeterRegistry());
     }
 

@@ -281,11 +281,6 @@ final class SteppedRouter implements AutoCloseable {
         }
 
         @Override
-        public boolean accepts(EdgeTopic topic, int bytes) {
-            return true;
-        }
-
-        @Override
         public void clearNegativeCache() {}
     }
 }

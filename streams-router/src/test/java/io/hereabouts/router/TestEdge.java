@@ -24,20 +24,12 @@ final class TestEdge implements AutoCloseable {
     private final String id;
     private final TopicPartition partition;
     private final KafkaConsumer<byte[], byte[]> consumer;
-    /** A consumer that also sees uncommitted transactions, and so can report the true end offset. */
-    private final KafkaConsumer<byte[], byte[]> ends;
-
     private final EdgeDeliveries log = new EdgeDeliveries();
 
-    private TestEdge(
-            String id,
-            TopicPartition partition,
-            KafkaConsumer<byte[], byte[]> consumer,
-            KafkaConsumer<byte[], byte[]> ends) {
+    private TestEdge(String id, TopicPartition partition, KafkaConsumer<byte[], byte[]> consumer) {
         this.id = id;
         this.partition = partition;
         this.consumer = consumer;
-        this.ends = ends;
     }
 
     /** Creates the edge's Kafka topic of deliveries, and returns an edge that reads it. */
@@ -47,13 +39,12 @@ final class TestEdge implements AutoCloseable {
             admin.create(List.of(topics.deliveriesOf(edge)));
         }
         Map<String, Object> settings = kafka.consumer("test-edge-" + id);
-        settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 20);
         KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings);
         TopicPartition partition = new TopicPartition(topics.deliveries(edge), 0);
         consumer.assign(List.of(partition));
         consumer.seekToBeginning(List.of(partition));
-        return new TestEdge(id, partition, consumer, new KafkaConsumer<>(kafka.consumer("test-edge-end-" + id)));
+        return new TestEdge(id, partition, consumer);
     }
 
     EdgeDeliveries log() {
@@ -75,12 +66,9 @@ final class TestEdge implements AutoCloseable {
         }
     }
 
-    /**
-     * Reads up to the current end of the Kafka topic. Also waits for records that an open transaction of a killed
-     * router still blocks.
-     */
+    /** Reads up to the current end of the Kafka topic. */
     void catchUp() {
-        long end = ends.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
+        long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
         await("end " + end, Duration.ofSeconds(30), () -> consumer.position(partition) >= end);
     }
 
@@ -95,6 +83,5 @@ final class TestEdge implements AutoCloseable {
     @Override
     public void close() {
         consumer.close();
-        ends.close();
     }
 }

@@ -80,17 +80,9 @@ public record Wiring(
     private static RouterConfig router(StackSettings.Router settings, KafkaConnection kafka, TopicCatalogue topics) {
         return RouterConfig.builder(kafka, topics)
                 .threads(settings.threads())
-                .guarantee(guarantee(settings.guarantee()))
                 .commitInterval(settings.commitInterval())
                 .sessionTimeout(settings.sessionTimeout())
-                .transactionTimeout(settings.transactionTimeout())
                 .edgeTimeout(settings.edgeTimeout())
                 .build();
-    }
-
-    private static RouterConfig.Guarantee guarantee(StackSettings.Guarantee guarantee) {
-        return guarantee == StackSettings.Guarantee.EXACTLY_ONCE_V2
-                ? RouterConfig.Guarantee.EXACTLY_ONCE
-                : RouterConfig.Guarantee.AT_LEAST_ONCE;
     }
 }

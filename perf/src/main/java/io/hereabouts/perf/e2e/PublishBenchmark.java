@@ -30,10 +30,7 @@ import picocli.CommandLine.Option;
             "One client publishes, with and without an entity. The baseline is the same clients on HiveMQ"
                     + " CE without Hereabouts, or on an earlier build."
         },
-        footer = {
-            "hereabouts perf e2e publish --qos 1",
-            "hereabouts perf e2e publish --set router.guarantee=exactly_once_v2"
-        })
+        footer = {"hereabouts perf e2e publish --qos 1", "hereabouts perf e2e publish --set router.threads=2"})
 final class PublishBenchmark extends Benchmark {
     private static final double MAX_TIMES_PLAIN = 4;
     private static final double MAX_MILLIS = 3;

@@ -28,10 +28,10 @@ public record TopicCatalogue(
         String prefix, Generation generation, int entityPartitions, short replicationFactor, Duration retention) {
 
     /** The {@code max.message.bytes} of the Kafka topics for deliveries. */
-    public static final int MAX_DELIVERY_BATCH_BYTES = 4 << 20;
+    private static final int MAX_DELIVERY_BATCH_BYTES = 4 << 20;
 
     /** The bytes of a record batch that are reserved for the key and the headers of a delivery, and for Kafka. */
-    public static final int DELIVERY_OVERHEAD_BYTES = 4_096;
+    private static final int DELIVERY_OVERHEAD_BYTES = 4_096;
 
     /** The maximum size of a delivery in bytes. */
     public static final int MAX_DELIVERY_BYTES = MAX_DELIVERY_BATCH_BYTES - DELIVERY_OVERHEAD_BYTES;

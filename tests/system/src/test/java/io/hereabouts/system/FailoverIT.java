@@ -18,18 +18,17 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Injects one {@link FailoverFault} after another into routers and a Kafka broker that run as separate processes. No
  * fault may cause a loss, a reordering or a duplicate. Routing must resume soon after the session timeout, which counts
  * from the broker's return if the broker was down.
  *
- * <p>By default, the test picks one random fault for each processing guarantee, with two routers and 1,000 publications
- * a second. With {@code -Dhereabouts.failover.long=true}, it runs all faults, with three routers, 5,000 publications a
- * second, the default session timeout and a million pairs of neighborhood and entity.
+ * <p>By default, the test picks one random fault, with two routers and 1,000 publications a second. With
+ * {@code -Dhereabouts.failover.long=true}, it runs all faults, with three routers, 5,000 publications a second, the
+ * default session timeout and a million pairs of neighborhood and entity.
  */
 @Tag("chaos")
 class FailoverIT {
@@ -64,20 +63,15 @@ class FailoverIT {
     private final SeededCity city = SeededCity.generate(11, 10);
     private final MeterRegistry metrics = new SimpleMeterRegistry();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"at_least_once", "exactly_once_v2"})
-    void shouldKeepAllGuaranteesThroughRouterAndBrokerFaults(String guarantee) throws Exception {
+    @Test
+    void shouldKeepAllGuaranteesThroughRouterAndBrokerFaults() throws Exception {
         System.out.println("FailoverIT: random seed " + SEED);
         Random random = new Random(SEED);
         List<FailoverFault> faults = new ArrayList<>(List.of(FailoverFault.values()));
         Collections.shuffle(faults, random);
-        if (guarantee.equals("exactly_once_v2")) {
-            // The order is reversed, so that the short form uses different faults for the two guarantees.
-            Collections.reverse(faults);
-        }
         try (RestartableKafka kafka = new RestartableKafka(directory.resolve("kafka"), ROUTERS);
                 CityEdges edges = CityEdges.start(kafka.bootstrapServers(), city, UnaryOperator.identity(), metrics);
-                RouterFleet routers = RouterFleet.start(kafka.proxies(), settings(guarantee))) {
+                RouterFleet routers = RouterFleet.start(kafka.proxies(), settings())) {
             int[] ports = {edges.eastPort(), edges.westPort()};
             long start = System.nanoTime();
             try (IdleNeighborhoods idle = new IdleNeighborhoods(city, IDLE_NEIGHBORHOODS, ports);
@@ -85,11 +79,11 @@ class FailoverIT {
                 // The test waits because routers update this metric only every few seconds.
                 await().atMost(Duration.ofMinutes(1)).until(() -> routers.pairs() >= PAIRS);
                 System.out.printf(
-                        "fail-over, %s: %d routers, %d neighborhoods beside those of the load, %.0f pairs, in %.1f s%n",
-                        guarantee, ROUTERS, idle.neighborhoods(), routers.pairs(), (System.nanoTime() - start) / 1e9);
+                        "fail-over: %d routers, %d neighborhoods beside those of the load, %.0f pairs, in %.1f s%n",
+                        ROUTERS, idle.neighborhoods(), routers.pairs(), (System.nanoTime() - start) / 1e9);
                 SoftAssertions times = new SoftAssertions();
                 for (FailoverFault fault : faults.subList(0, Math.min(FAULTS, faults.size()))) {
-                    check(guarantee, fault, random.nextInt(ROUTERS), kafka, routers, load, times);
+                    check(fault, random.nextInt(ROUTERS), kafka, routers, load, times);
                 }
                 times.assertAll();
             }
@@ -97,7 +91,6 @@ class FailoverIT {
     }
 
     private void check(
-            String guarantee,
             FailoverFault fault,
             int victim,
             RestartableKafka kafka,
@@ -120,9 +113,8 @@ class FailoverIT {
         Duration gap = run.longestGap();
         LoadRun.Outcome outcome = run.finish(0);
         System.out.printf(
-                "fail-over, %s, %s of router %d: late for %.1f s, longest gap %.1f s, no broker for %.1f s; %s,"
+                "fail-over, %s of router %d: late for %.1f s, longest gap %.1f s, no broker for %.1f s; %s,"
                         + " duplicates %d, %.0f sent a second%n",
-                guarantee,
                 fault,
                 victim,
                 late.toMillis() / 1e3,
@@ -159,10 +151,8 @@ class FailoverIT {
         return new CityLoad(city, CityClients.Weight.LIGHT, SEED, ports, publishers, () -> CityLoad.drops(metrics));
     }
 
-    private Map<String, String> settings(String guarantee) {
+    private Map<String, String> settings() {
         return Map.of(
-                "router.guarantee",
-                guarantee,
                 "router.commit-interval",
                 "200ms",
                 "router.session-timeout",

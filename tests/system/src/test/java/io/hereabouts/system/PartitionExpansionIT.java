@@ -101,12 +101,9 @@ class PartitionExpansionIT {
         private static final long serialVersionUID = 1;
     }
 
-    /** This test uses exactly-once processing. {@link DeliveryAccountingIT} covers at-least-once. */
     @Test
     void shouldLoseNothingAndKeepSubackMeansActiveDuringExpansion() throws Exception {
-        Map<String, String> exactlyOnce =
-                Map.of("router.guarantee", "exactly_once_v2", "router.commit-interval", "200ms");
-        try (EmbeddedStack stack = launch(exactlyOnce);
+        try (EmbeddedStack stack = launch(Map.of("router.commit-interval", "200ms"));
                 Load load = new Load(stack.mqttPort());
                 Subacks subacks = new Subacks(stack.mqttPort())) {
             for (int partitions : PARTITIONS) {

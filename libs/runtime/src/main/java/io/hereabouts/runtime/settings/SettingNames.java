@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 
-/** Suggests the setting that an unknown key or environment variable was meant to be. Stateless. */
+/** Explains an unknown key or environment variable, and suggests the setting that it was meant to be. Stateless. */
 final class SettingNames {
 
     private static final String KEY_PREFIX = "hereabouts.";
@@ -27,7 +27,20 @@ final class SettingNames {
                     .sorted()
                     .toList();
 
+    /** The settings of version 2.0.0 that no longer exist. */
+    private static final List<String> REMOVED = List.of("router.guarantee", "router.transaction-timeout");
+
+    private static final String WHY_REMOVED =
+            "routers no longer use transactions, because edges discard duplicates; delete this setting";
+
     private SettingNames() {}
+
+    static String describeUnknown(String key) {
+        if (REMOVED.contains(key)) {
+            return key + " was removed: " + WHY_REMOVED;
+        }
+        return key + " is not a setting" + Spelling.didYouMean(suggest(key)) + "; see docs/reference/configuration.md";
+    }
 
     /** Returns the setting that an unknown key resembles, such as {@code mqtt.port} for {@code mqtt.prot}. */
     static Optional<String> suggest(String key) {
@@ -35,8 +48,9 @@ final class SettingNames {
     }
 
     /**
-     * Returns a warning for each environment variable that is not a setting, but resembles one. Other variables with
-     * the prefix {@code HEREABOUTS_} are normal: Kubernetes, for example, defines them for a service of that name.
+     * Returns a warning for each environment variable that is not a setting, but resembles one or was one. Other
+     * variables with the prefix {@code HEREABOUTS_} are normal: Kubernetes, for example, defines them for a service of
+     * that name.
      */
     static List<String> warnings(Set<String> variables) {
         return variables.stream()
@@ -45,11 +59,17 @@ final class SettingNames {
                 .filter(name -> !name.startsWith(asVariable(CLIENT_PREFIX)))
                 .filter(name -> KEYS.stream().noneMatch(key -> asVariable(key).equalsIgnoreCase(name)))
                 .sorted()
-                .flatMap(name -> suggest(name, SettingNames::asVariable).stream()
-                        .map(meant -> "The environment variable " + VARIABLE_PREFIX + name
-                                + " is not a setting and is ignored"
-                                + Spelling.didYouMean(Optional.of(VARIABLE_PREFIX + meant))))
+                .flatMap(name -> warning(name).stream())
                 .toList();
+    }
+
+    private static Optional<String> warning(String name) {
+        String ignored = "The environment variable " + VARIABLE_PREFIX + name + " is not a setting and is ignored";
+        if (REMOVED.stream().anyMatch(key -> asVariable(key).equalsIgnoreCase(name))) {
+            return Optional.of(ignored + ": " + WHY_REMOVED);
+        }
+        return suggest(name, SettingNames::asVariable)
+                .map(meant -> ignored + Spelling.didYouMean(Optional.of(VARIABLE_PREFIX + meant)));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.hereabouts.runtime.settings;
 
-import io.hereabouts.model.text.Spelling;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -101,8 +100,7 @@ public final class Settings {
         }
         Matcher unknown = UNKNOWN.matcher(message);
         if (unknown.find()) {
-            return unknown.group(1) + " is not a setting" + Spelling.didYouMean(SettingNames.suggest(unknown.group(1)))
-                    + "; see docs/reference/configuration.md";
+            return SettingNames.describeUnknown(unknown.group(1));
         }
         return message;
     }

@@ -438,25 +438,11 @@ public interface StackSettings {
         @WithDefault("1")
         int threads();
 
-        /**
-         * The processing guarantee of Kafka Streams, which decides whether a router crash can produce duplicate
-         * deliveries in Kafka.
-         */
-        @WithDefault("at_least_once")
-        Guarantee guarantee();
-
         @WithDefault("1s")
         Duration commitInterval();
 
         @WithDefault("10s")
         Duration sessionTimeout();
-
-        /**
-         * The maximum time that a Kafka transaction may stay open, including the transaction of a killed router. It
-         * applies only with {@code exactly_once_v2}.
-         */
-        @WithDefault("4s")
-        Duration transactionTimeout();
 
         /**
          * The time without a heartbeat after which an edge no longer gets the publications of a shared subscription
@@ -485,14 +471,6 @@ public interface StackSettings {
         /** The number of stream threads in each tracker process. */
         @WithDefault("1")
         int threads();
-    }
-
-    /**
-     * The processing guarantees of the router, named like the values of {@code processing.guarantee} in Kafka Streams.
-     */
-    enum Guarantee {
-        AT_LEAST_ONCE,
-        EXACTLY_ONCE_V2
     }
 
     /** The settings for storing the world model, which is the set of all entities. */

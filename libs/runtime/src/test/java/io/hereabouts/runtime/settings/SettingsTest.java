@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,18 @@ class SettingsTest {
         assertThatThrownBy(() -> Settings.kafka(settings))
                 .isInstanceOf(InvalidSettingsException.class)
                 .hasMessageContaining("kafka.bootstrap-servers is '" + servers + "', expected host:port");
+    }
+
+    @Test
+    void shouldExplainARemovedSetting() {
+        assertThatThrownBy(
+                        () -> Settings.load(Optional.empty(), Map.of("router.guarantee", "exactly_once_v2"), Map.of()))
+                .isInstanceOf(InvalidSettingsException.class)
+                .hasMessageContaining("router.guarantee was removed: routers no longer use transactions");
+        assertThat(SettingNames.warnings(Set.of("HEREABOUTS_ROUTER_GUARANTEE")))
+                .singleElement()
+                .asString()
+                .contains("is ignored: routers no longer use transactions");
     }
 
     @Test
