@@ -145,7 +145,7 @@ services:
       HEREABOUTS_MQTT_PROXY_PROTOCOL: "true"
       HEREABOUTS_JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:--Xmx2g}
     stop_grace_period: 30s
-    # Only this user can read the edge ids in a volume that version 1.0.0 has created.
+    # Only this user can read the edge ids in an existing volume.
     user: "10000:0"
     working_dir: /var/lib/hereabouts-edges
     volumes:

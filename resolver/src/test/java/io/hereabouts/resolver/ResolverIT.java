@@ -11,7 +11,6 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Barrier;
-import io.hereabouts.schemas.avro.FilterInterest;
 import io.hereabouts.schemas.avro.FilterPosition;
 import io.hereabouts.schemas.avro.InterestsPosition;
 import io.hereabouts.schemas.avro.Resolved;
@@ -140,11 +139,6 @@ class ResolverIT extends ResolverFixture {
                 .mapToObj(i -> edge.send(plain("devices/" + i), ""))
                 .toList();
         edge.flush();
-        try (KafkaProducer<byte[], byte[]> version1 = new KafkaProducer<>(kafka.producer("version-1"))) {
-            byte[] value = Framing.encode(new FilterInterest(1L, 1L, 1L));
-            version1.send(new ProducerRecord<>(topics.filters(), 0, Keys.filterInterest(plain("devices/0")), value))
-                    .get();
-        }
 
         launch(Duration.ZERO);
 
@@ -153,9 +147,7 @@ class ResolverIT extends ResolverFixture {
         assertThat(last.getPositions()).hasSize(PARTITIONS);
         List<ConsumerRecord<byte[], byte[]>> written = filters();
         assertThat(written).hasSizeLessThan(10 * PARTITIONS);
-        assertThat(FiltersView.of(written).compacted())
-                .as("the record of version 1.0.0 is deleted")
-                .isEmpty();
+        assertThat(FiltersView.of(written).compacted()).isEmpty();
         int partition = Partitions.partitionOf(NeighborhoodId.EVERYWHERE, TestEdge.INTEREST_PARTITIONS);
         long end = TestEdge.dump(kafka, topics.interests(), TestEdge.INTEREST_PARTITIONS).stream()
                 .filter(record -> record.partition() == partition)

@@ -65,8 +65,7 @@ final class FilterRecords {
             FilterIndex index, Interest interest, byte @Nullable [] value, Headers headers)
             throws UndecodableException {
         if (interest.isDirect()) {
-            // Version 1.0.0 wrote direct interests to filters. The resolver deletes these records.
-            return null;
+            throw new UndecodableException("a direct interest belongs in interests, and not in filters");
         }
         if (value == null) {
             index.removeInterest(interest, epoch(headers), version(headers));

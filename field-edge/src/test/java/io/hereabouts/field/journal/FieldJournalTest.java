@@ -110,24 +110,6 @@ class FieldJournalTest {
     }
 
     @Test
-    void shouldKeepAndReplaceARetainedMessageOfVersion1() {
-        String key = Keys.withoutEntity("bus/7");
-        byte[] body = Framing.encode(
-                relayed(publication("old").setRetain(true)).setKey(key).build());
-        store.append(
-                new JournalStore.Row(
-                        store.end(), new Entry(journal.run(), 1, "bus/7", 0, body), 0, "id", "rbus/7\0" + key),
-                true);
-        store.sync();
-        store.close();
-        open();
-        assertThat(retained()).containsExactly("old");
-
-        retain(Keys.ofPublisher("a"), "new");
-        assertThat(retained()).containsExactly("new");
-    }
-
-    @Test
     void shouldPreferItsOwnRetainedMessageUntilThatIsUploaded() throws Exception {
         retain("bus/7", "own");
         downloadRetained("bus/7", "stale");

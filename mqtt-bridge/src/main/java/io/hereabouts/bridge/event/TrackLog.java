@@ -263,7 +263,7 @@ final class TrackLog {
                     visits.add(new Visit<>(fence, visit.getMillis()));
                 }
             }
-            var last = new LastFix(stored.getLon(), stored.getLat(), stored.getTime() - stored.getAhead());
+            var last = new LastFix(stored.getLon(), stored.getLat(), stored.getTime());
             detector.update(stored.getThing(), last, visits, /* isShared= */ false);
         }
     }

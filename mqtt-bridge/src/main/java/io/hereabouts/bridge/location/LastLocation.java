@@ -75,15 +75,10 @@ public record LastLocation(Location location, float accuracy, long time, long re
      * @throws IllegalArgumentException if the longitude or latitude is out of range
      */
     public static LastLocation of(StoredLocation stored) {
-        // The time is checked again, because version 1.0.0 may have stored one that is years ahead. A pinned location
-        // has no time of arrival to check against.
-        long time = stored.getReceivedAt() == Long.MAX_VALUE
-                ? stored.getTime()
-                : FixOrder.timeOf(stored.getTime(), stored.getReceivedAt(), /* isLive= */ false, 0);
         return new LastLocation(
                 new Location(stored.getLon(), stored.getLat()),
                 stored.getAccuracy(),
-                time,
+                stored.getTime(),
                 stored.getReceivedAt(),
                 /* isGateway= */ false);
     }

@@ -200,8 +200,7 @@ final class RetainedReader {
      * so each step must leave a state from which the next iteration can continue.
      */
     private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries) throws InterruptedException {
-        Predicate<Retained> routed = retained ->
-                watermark.isReached(retained.position(), retained.key().entity());
+        Predicate<Retained> routed = retained -> watermark.isReached(retained.position());
         passRetainedBarrier(routed);
         if (!table.isEmpty()) {
             // Long polls are turned off, because loading the members of neighborhoods assigns partitions of "filters"

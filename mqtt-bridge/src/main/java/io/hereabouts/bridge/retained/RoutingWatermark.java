@@ -4,10 +4,8 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
-import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -112,20 +110,15 @@ final class RoutingWatermark {
     /**
      * Returns whether the edge has dispatched its deliveries of all publications up to this position, within the
      * position's partition of {@code publications}.
-     *
-     * @param entity the publication's key. It determines the partition if the position has none, as in retained
-     *     messages that version 1.0.0 has stored.
      */
-    boolean isReached(SourcePosition position, String entity) {
+    boolean isReached(SourcePosition position) {
         if (position.generation() < reachedGeneration) {
             // Routers begin a generation only when they have finished the previous one.
             return true;
         }
         for (Generation generation : generations.all()) {
             if (generation.number() == position.generation()) {
-                int partition = position.partition() != SourcePosition.PARTITION_OF_KEY
-                        ? position.partition()
-                        : Partitions.partitionOf(entity.getBytes(StandardCharsets.UTF_8), generation.partitions());
+                int partition = position.partition();
                 return dispatched.get().watermarks().covers(generation.number(), partition, position.offset())
                         || reached.getOrDefault(new Source(generation.number(), partition), 0L) > position.offset();
             }

@@ -3,7 +3,6 @@ package io.hereabouts.bridge.location;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.time.Duration;
 import java.util.Optional;
@@ -67,13 +66,6 @@ class LastLocationTest {
 
         assertThat(fallen.location()).isEqualTo(B);
         assertThat(dated(fallen, A, NOW - 20 * YEAR + 1_000).location()).isEqualTo(A);
-    }
-
-    @Test
-    void shouldMoveAClientThatVersion1HasStoredWithATimeYearsAhead() {
-        LastLocation restored = LastLocation.of(new StoredLocation(1.0, 1.0, 0f, NOW + 5 * YEAR, NOW - 1_000, 0L));
-
-        assertThat(dated(restored, B, NOW).location()).isEqualTo(B);
     }
 
     @Test

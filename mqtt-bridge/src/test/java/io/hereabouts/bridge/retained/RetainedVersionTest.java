@@ -1,9 +1,7 @@
 package io.hereabouts.bridge.retained;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
@@ -12,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.Test;
 
 class RetainedVersionTest {
@@ -52,25 +49,5 @@ class RetainedVersionTest {
         List<Header> rewritten = Objects.requireNonNull(table.version(PLAIN)).headers();
         append(PLAIN, at(1, 5), "other");
         assertThat(append(PLAIN, rewritten, "online")).isEqualTo(RetainedTable.Change.OLDER);
-    }
-
-    @Test
-    void shouldReadAndReplaceTheRecordsOfVersion1() throws Exception {
-        List<Header> old = List.of(
-                new RecordHeader("generation", new byte[] {0, 0, 0, 0, 0, 0, 0, 1}),
-                new RecordHeader("offset", new byte[] {0, 0, 0, 0, 0, 0, 0, 99}));
-        RetainedKey bridged = RetainedKey.parse(("a\0\1" + "82a2a958a9bece5b").getBytes(UTF_8));
-        RetainedKey ofEntity = RetainedKey.parse("a\0car".getBytes(UTF_8));
-        append(bridged, old, "old");
-        append(ofEntity, old, "old");
-        assertThat(table.matching(TopicFilter.parse("a"), 9))
-                .extracting(Retained::position)
-                .hasSize(2)
-                .containsOnly(new SourcePosition(1, SourcePosition.PARTITION_OF_KEY, 99));
-
-        assertThat(append(ofEntity, at(3, 98), "")).isEqualTo(RetainedTable.Change.OLDER);
-        append(ofEntity, at(3, 100), "");
-        append(PLAIN, at(0, 0), "");
-        assertThat(table.isEmpty()).isTrue();
     }
 }

@@ -127,8 +127,6 @@ public final class SchemaIds {
 
     /** The schemas, by id, that earlier releases wrote. This release only reads them. */
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
-            Map.entry(BASE + 17, "session_cursor-1.0.avsc"),
-            Map.entry(BASE + 20, "relayed_publication-1.0.avsc"),
             Map.entry(BASE + 27, "session_cursor-2.0.avsc"),
             Map.entry(TRACKED_ENTITY_WITHOUT_OWNER, "tracked_entity-2.0.avsc")));
 

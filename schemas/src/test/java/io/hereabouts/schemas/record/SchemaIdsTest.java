@@ -8,7 +8,6 @@ import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.ReceivedPublish;
 import io.hereabouts.schemas.avro.SessionCursor;
-import io.hereabouts.schemas.avro.StoredQueue;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -59,10 +58,8 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_014, 730_440_436_801_057_588L),
                         Map.entry(1_000_000_015, -3_457_113_378_598_183_345L),
                         Map.entry(1_000_000_016, 8_134_102_856_788_493_076L),
-                        Map.entry(1_000_000_017, 3_109_716_867_165_383_449L),
                         Map.entry(1_000_000_018, 1_008_402_945_822_401_448L),
                         Map.entry(1_000_000_019, 8_915_534_866_673_903_421L),
-                        Map.entry(1_000_000_020, 7_432_931_179_725_202_962L),
                         Map.entry(1_000_000_021, 5_913_545_158_038_893_596L),
                         Map.entry(1_000_000_022, 97_336_445_078_219_701L),
                         Map.entry(1_000_000_023, -4_206_906_696_214_306_549L),
@@ -77,17 +74,6 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_032, -8_889_033_469_111_843_542L),
                         Map.entry(1_000_000_033, 3_901_467_124_892_081_068L),
                         Map.entry(1_000_000_034, -3_857_753_790_959_829_670L)));
-    }
-
-    @Test
-    void shouldReadTheSessionCursorOfVersion1() throws Exception {
-        // These bytes are a cursor with a queue at offset 7 of edge "e".
-        byte[] framed = HexFormat.of().parseHex("003b9aca11" + "780000000000" + "0202650e0001000000000000" + "00");
-
-        assertThat(Framing.decode(framed, SessionCursor.class).getQueue())
-                .returns(7L, StoredQueue::getOffset)
-                .returns(0L, StoredQueue::getLost)
-                .returns(false, StoredQueue::getUpgradesQos);
     }
 
     @Test

@@ -106,7 +106,7 @@ public final class StoredClaim {
 
     /**
      * Returns the record of how the client was last authenticated. Returns null if the session was stored by an edge
-     * without a security file, or by version 1.0.
+     * without a security file.
      */
     public @Nullable StoredAdmission admission() {
         return decode(parts.get(SessionKey.ADMISSION), StoredAdmission.class).orElse(null);

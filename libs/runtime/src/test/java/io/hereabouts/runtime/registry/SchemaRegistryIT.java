@@ -176,11 +176,7 @@ class SchemaRegistryIT {
                 .as(
                         "only what a sink writes, or travels between a field edge and its uplink, is in no Kafka topic of ours")
                 .containsExactlyInAnyOrder(
-                        SchemaIds.BASE + 20,
-                        SchemaIds.RELAYED_PUBLICATION,
-                        SchemaIds.FIELD_REPORT,
-                        SchemaIds.MEMBERS,
-                        SchemaIds.ENVELOPE);
+                        SchemaIds.RELAYED_PUBLICATION, SchemaIds.FIELD_REPORT, SchemaIds.MEMBERS, SchemaIds.ENVELOPE);
     }
 
     @Test
