@@ -49,7 +49,6 @@
     <jts.version>1.20.0</jts.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <jmh.version>1.37</jmh.version>
     <palantir.version>2.75.0</palantir.version>
 
     <!-- The directory of the public data sets. A test that needs a missing data set is skipped. -->
@@ -146,7 +145,6 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connectors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-field-edge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-console</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-perf</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-testkit</artifactId><version>${project.version}</version></dependency>
 
@@ -224,7 +222,6 @@
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>0.30.0</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>1.5.0</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-math3</artifactId><version>3.6.1</version></dependency>
       <dependency>
         <groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>3.8.8</version>
@@ -651,7 +648,8 @@
           -Dhereabouts.failover.long=true -Dhereabouts.expansion.partitions=3,12,64
           -Dhereabouts.accounting.publications=100000 -Dhereabouts.accounting.rate=5000 -Dhereabouts.edge.kills=10
           -Dhereabouts.retained.rounds=420 -Dhereabouts.suback.rounds=1000 -Dhereabouts.world.swaps=100
-          -Dhereabouts.chaos.rate=300</test.jvm.args>
+          -Dhereabouts.chaos.rate=300 -Dhereabouts.chaos.devices=5000 -Dhereabouts.chaos.moves=1000
+          -Dhereabouts.chaos.broker-minutes=3</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>
         <it.timeout.seconds>43200</it.timeout.seconds>
       </properties>

@@ -1,6 +1,6 @@
 /**
- * The command {@code hereabouts perf}, and its subcommands {@code smoke} and {@code compare}, which compare benchmark
- * results. The benchmarks themselves are in the subpackages. Start reading at {@link io.hereabouts.perf.PerfCommand}.
+ * The command {@code hereabouts perf}. The benchmarks and the chaos test are in the subpackages. Start reading at
+ * {@link io.hereabouts.perf.PerfCommand}.
  */
 @NullMarked
 package io.hereabouts.perf;

@@ -2,21 +2,32 @@ package io.hereabouts.perf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Report;
 import io.hereabouts.perf.harness.Result;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine;
 
 /** Runs benchmarks by their command lines. */
 public final class Benchmarks {
     private Benchmarks() {}
 
-    /** Runs {@code perf <command> <more>} and prints its result; {@code command} is split at spaces. */
+    /**
+     * Runs {@code perf <command> <more>}, prints its result, and asserts that it has figures and that its invariants
+     * hold. {@code command} is split at spaces. The values of the figures are not checked, because they depend on the
+     * machine.
+     */
     public static Result run(String command, String... more) throws Exception {
         Result result = run(System.out::println, command, more);
         System.out.println(Report.text(result));
+        assertThat(result.invariants()).isNotEmpty().allSatisfy(invariant -> assertThat(invariant.actual())
+                .as(invariant.of())
+                .isEqualTo(invariant.expected()));
+        assertThat(result.figures()).isNotEmpty();
         return result;
     }
 
@@ -28,17 +39,12 @@ public final class Benchmarks {
                 progress.line(line);
             }
         };
-        return PerfCommand.parse(lines, command, List.of(more)).run();
-    }
-
-    /** Asserts that all invariants hold, and that each figure has a positive value for each of two rounds. */
-    public static void assertValid(Result result) {
-        assertThat(result.invariants())
-                .isNotEmpty()
-                .allSatisfy(b -> assertThat(b.actual()).as(b.of()).isEqualTo(b.expected()));
-        assertThat(result.figures())
-                .isNotEmpty()
-                .allSatisfy(f -> assertThat(f.rounds()).as(f.of()).hasSize(2).allSatisfy(value -> assertThat(value)
-                        .isPositive()));
+        String[] arguments = Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(more))
+                .toArray(String[]::new);
+        List<CommandLine> path = new CommandLine(new PerfCommand())
+                .setErr(lines)
+                .parseArgs(arguments)
+                .asCommandLineList();
+        return path.get(path.size() - 1).<Benchmark>getCommand().run();
     }
 }

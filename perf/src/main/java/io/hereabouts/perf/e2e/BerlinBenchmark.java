@@ -8,7 +8,7 @@ import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
-import io.hereabouts.perf.world.BerlinOptions;
+import io.hereabouts.perf.papers.BerlinOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -141,6 +141,6 @@ final class BerlinBenchmark extends Benchmark {
         for (int p = 0; p < workload.publishers().size(); p++) {
             wanted.set(p, entities.contains(workload.publishers().get(p)));
         }
-        return new Load.Subscriber(subscriptions, wanted::get, false);
+        return new Load.Subscriber(subscriptions, wanted::get);
     }
 }

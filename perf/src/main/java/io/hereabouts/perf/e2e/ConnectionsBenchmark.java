@@ -6,14 +6,12 @@ import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
@@ -28,8 +26,8 @@ import picocli.CommandLine.Parameters;
         name = "connections",
         description = {
             "Measures an edge with many connected devices.",
-            "The cases cover failover, overload, events, subscribing, CPU time and stored sessions. The"
-                    + " baselines are Mosquitto, an earlier build, and the same stack under a lighter load."
+            "The cases cover CPU time, many publishers, overload, subscribing, failover and stored sessions."
+                    + " The baselines are Mosquitto and the same stack under a lighter load."
         },
         footer = "hereabouts perf e2e connections failover --devices 1000")
 final class ConnectionsBenchmark extends Benchmark {
@@ -37,13 +35,10 @@ final class ConnectionsBenchmark extends Benchmark {
     /** The cases, in the order in which they run. */
     enum Case {
         CPU,
-        GEOFENCES,
         PUBLISHERS,
         OVERLOAD,
-        EVENTS,
         SUBSCRIBE,
         FAILOVER,
-        DISTANT,
         SESSIONS;
 
         @Override
@@ -72,17 +67,9 @@ final class ConnectionsBenchmark extends Benchmark {
     @Range(max = 1_000_000)
     private int devices = 15_000;
 
-    @Option(names = "--publishers", description = "connections in the cases publishers, overload and distant")
+    @Option(names = "--publishers", description = "connections in the cases publishers and overload")
     @Range(max = 100_000)
     private int publishers = 592;
-
-    @Option(names = "--subscribers", description = "sessions in the case events, each with one geofence")
-    @Range(max = 100_000)
-    private int subscribers = 2_000;
-
-    @Option(names = "--geofences", description = "subscriptions of one connection in the case geofences")
-    @Range(max = 12_000)
-    private int geofences = 10_000;
 
     @Option(
             names = "--overload-seconds",
@@ -99,12 +86,6 @@ final class ConnectionsBenchmark extends Benchmark {
     @Range(max = 100_000_000)
     private List<Integer> sessions = List.of(10_000, 100_000);
 
-    @Option(
-            names = "--earlier-build",
-            paramLabel = "DIR",
-            description = "lib directory of an earlier build, which is the baseline in the cases cpu and geofences")
-    private @Nullable Path earlierBuild;
-
     private int completed;
 
     @Override
@@ -112,20 +93,15 @@ final class ConnectionsBenchmark extends Benchmark {
         if (stack.kafka() != null) {
             throw new IllegalArgumentException("connections starts its own stacks, expected no --kafka");
         }
-        if (earlierBuild != null) {
-            StackOptions.requireBuild(earlierBuild);
-        }
         return Map.of("cases", commaSeparated(cases));
     }
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         Figures figures = new Figures(result, progress);
-        RateCases rates = new RateCases(load, publishers, figures);
-        if (!Set.of(Case.DISTANT, Case.SESSIONS).containsAll(cases)) {
-            measureSharedStack(rates, figures);
+        if (!Set.of(Case.SESSIONS).containsAll(cases)) {
+            measureSharedStack(figures);
         }
-        run(Case.DISTANT, result, () -> rates.distantKafka(stack.settings()));
         run(Case.SESSIONS, result, () -> {
             // On the shared stack, a starting edge would also read the session records of the other cases.
             try (StackFixture fixture = StackFixture.open(stack, progress)) {
@@ -135,20 +111,15 @@ final class ConnectionsBenchmark extends Benchmark {
         result.invariant("cases completed", Set.copyOf(cases).size(), completed);
     }
 
-    private void measureSharedStack(RateCases rates, Figures figures)
-            throws MeasurementException, InterruptedException {
+    private void measureSharedStack(Figures figures) throws MeasurementException, InterruptedException {
         Result.Builder result = figures.result();
-        boolean comparesBuilds = earlierBuild != null && (cases.contains(Case.CPU) || cases.contains(Case.GEOFENCES));
         try (StackFixture fixture = StackFixture.open(stack, progress)) {
+            RateCases rates = new RateCases(fixture, load, publishers, figures);
             CrowdCases crowds = new CrowdCases(fixture, load, figures);
-            try (StackFixture earlier = comparesBuilds ? StackFixture.open(stack, earlierBuild, progress) : null) {
-                run(Case.CPU, result, () -> rates.cpu(fixture, earlier));
-                run(Case.GEOFENCES, result, () -> crowds.geofences(geofences, earlier));
-            }
-            run(Case.PUBLISHERS, result, () -> rates.publishers(fixture));
+            run(Case.CPU, result, rates::cpu);
+            run(Case.PUBLISHERS, result, rates::publishers);
             run(Case.OVERLOAD, result, () -> new OverloadCase(fixture, load, figures)
                     .run(publishers, overloadQos, Duration.ofSeconds(overloadSeconds)));
-            run(Case.EVENTS, result, () -> crowds.events(subscribers));
             run(Case.SUBSCRIBE, result, () -> crowds.subscribe(devices));
             run(Case.FAILOVER, result, () -> crowds.failover(devices));
         }

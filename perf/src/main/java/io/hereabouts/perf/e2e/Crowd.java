@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -75,8 +74,8 @@ final class Crowd implements AutoCloseable {
     /**
      * Returns the CONNECT of a typical device, with a will, Clean Start 0 and a Session Expiry Interval of one hour.
      */
-    static PacketWriter.Connect device(String clientId, String... userProperties) {
-        return new PacketWriter.Connect(clientId, false, EXPIRY_SECONDS, List.of(userProperties), "gone");
+    static PacketWriter.Connect device(String clientId) {
+        return new PacketWriter.Connect(clientId, false, EXPIRY_SECONDS, "gone");
     }
 
     /** Connects all devices, with at most {@code window} unanswered CONNECT packets. Call it once. */
@@ -88,20 +87,8 @@ final class Crowd implements AutoCloseable {
     }
 
     /** Subscribes each device at QoS 1 to the topic filter for its number. */
-    Timing subscribe(IntFunction<String> topicFilters, String... userProperties)
-            throws IOException, InterruptedException {
-        return run(
-                devices.length,
-                WINDOW,
-                number -> devices[number].subscribeAsync(topicFilters.apply(number), 1, userProperties));
-    }
-
-    /**
-     * Makes the first device subscribe {@code count} times, with at most {@code window} unanswered SUBSCRIBE packets.
-     */
-    Timing subscribeFirst(int count, int window, String topicFilter, IntFunction<String[]> userProperties)
-            throws IOException, InterruptedException {
-        return run(count, window, number -> devices[0].subscribeAsync(topicFilter, 1, userProperties.apply(number)));
+    Timing subscribe(IntFunction<String> topicFilters) throws IOException, InterruptedException {
+        return run(devices.length, WINDOW, number -> devices[number].subscribeAsync(topicFilters.apply(number), 1));
     }
 
     long sessionsPresent() {

@@ -1,26 +1,16 @@
 package io.hereabouts.perf.e2e;
 
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
-import io.hereabouts.model.geofence.Circle;
-import io.hereabouts.model.geofence.Location;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.ProcessUsage;
-import io.hereabouts.schemas.geometry.GeofenceCodec;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.process.ChildProcess;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The cases of {@link ConnectionsBenchmark} in which many devices connect or subscribe. Not thread-safe. */
 final class CrowdCases {
-    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
     private static final int PUBLISHERS = 16;
-    private static final int GRID_COLUMNS = 100;
-    private static final int PIPELINED_SUBSCRIBES = 100;
 
     /**
      * The number of concurrent connects to Mosquitto. Its listen backlog is 100, and a connection that exceeds the
@@ -57,71 +47,6 @@ final class CrowdCases {
             crowd.connect(concurrentConnects, number -> Crowd.device(prefix + number));
             stack.awaitIdle();
             return crowd.subscribe(number -> prefix + number);
-        }
-    }
-
-    /**
-     * Measures SUBACKs per second when one connection subscribes to many geofences.
-     *
-     * @param earlier the stack of an earlier build as the baseline, or null for no comparison
-     */
-    void geofences(int count, @Nullable StackFixture earlier) throws IOException, InterruptedException {
-        geofencesAt(stack, warmUp(count));
-        Measurement rate = figures.add("geofences: stack", geofencesAt(stack, count));
-        if (earlier != null) {
-            geofencesAt(earlier, warmUp(count));
-            Measurement baseline = figures.add("geofences: earlier build", geofencesAt(earlier, count));
-            figures.atLeast(15, "geofences: stack ÷ earlier build", rate, baseline);
-        }
-    }
-
-    private static Crowd.Timing geofencesAt(StackFixture fixture, int count) throws IOException, InterruptedException {
-        String prefix = RunId.random().prefix();
-        fixture.awaitIdle();
-        try (Crowd office = new Crowd(fixture.edge(), 1)) {
-            office.connect(1, number -> new PacketWriter.Connect(prefix, true, 0, List.of(), null));
-            return office.subscribeFirst(count, PIPELINED_SUBSCRIBES, prefix + "/#", number -> new String[] {
-                NAMES.geofence(),
-                GeofenceCodec.write(new Circle(place(number), 200)),
-                NAMES.geofenceId(),
-                "f" + number,
-                NAMES.detect(),
-                "enter,exit"
-            });
-        }
-    }
-
-    /**
-     * Measures fixes per second when each fix is inside the small geofence of exactly one device. Subscriptions with
-     * {@code detect} are compared with subscriptions without it.
-     */
-    void events(int devices) throws IOException, MeasurementException, InterruptedException {
-        // The two crowds run one after the other instead of in alternating rounds. Otherwise the cost of the sessions
-        // with detect could slow down the baseline, too.
-        Measurement without = fixes("events: without detect", devices, NAMES.geofence(), "AROUND (20)");
-        Measurement with =
-                fixes("events: with detect", devices, NAMES.geofence(), "AROUND (20)", NAMES.detect(), "inside");
-        figures.atLeast(0.4, "events: with ÷ without detect", with, without);
-    }
-
-    private Measurement fixes(String name, int devices, String... userProperties)
-            throws IOException, MeasurementException, InterruptedException {
-        Load.Plan plan = Load.Plan.toOne(devices, PUBLISHERS, 1, options.payload, /* subscribes= */ false);
-        String prefix = plan.topicPrefix() + "/";
-        try (Load load = Load.open(stack.edge(), plan, number -> List.of(place(number)));
-                Crowd crowd = new Crowd(stack.edge(), devices, load.firstSubscriber())) {
-            crowd.connect(
-                    Crowd.WINDOW,
-                    number -> Crowd.device(
-                            prefix + number, NAMES.location(), place(number).toString()));
-            crowd.subscribe(number -> prefix + "#", userProperties);
-            load.saturate(options.window, Duration.ofSeconds(options.warmUp / 2));
-            List<Round> rounds = new ArrayList<>();
-            for (int r = 0; r < options.rounds; r++) {
-                rounds.add(load.saturate(options.window, options.roundLength()));
-            }
-            load.invariants(name, rounds, figures.result());
-            return figures.add(name, "fixes/s", rounds.stream().map(Round::rate).toList());
         }
     }
 
@@ -175,8 +100,6 @@ final class CrowdCases {
         Measurement rate = figures.add(name + ", resumes", timing);
         figures.add(name + ", first CONNACK", "s", timing.firstAnswerSeconds());
         Round next = load.atRate(options.rate, options.roundLength());
-        // Deliveries to sessions that are catching up can pause for longer than a round waits by itself.
-        Quiescence.await(next::delivered, next.expected(), Duration.ofSeconds(30));
         figures.add(name + ", p99 of the next messages", "ms", next.millis(99));
         load.invariants(
                 name,
@@ -187,10 +110,5 @@ final class CrowdCases {
 
     private static int warmUp(int measured) {
         return (int) Math.ceil(measured * WARM_UP_SHARE);
-    }
-
-    /** Returns the grid point with this number. Neighboring points are about 200 m apart. */
-    private static Location place(int number) {
-        return new Location(13 + number % GRID_COLUMNS * 0.003, 52 + Math.floorDiv(number, GRID_COLUMNS) * 0.002);
     }
 }

@@ -12,13 +12,9 @@ import picocli.CommandLine.Command;
             PublishBenchmark.class,
             SubscribeBenchmark.class,
             GeofencesBenchmark.class,
-            EventsBenchmark.class,
             TrackerBenchmark.class,
-            BacklogBenchmark.class,
-            ConnectBenchmark.class,
             ConnectionsBenchmark.class,
-            BerlinBenchmark.class,
-            AlternativesBenchmark.class
+            BerlinBenchmark.class
         },
         footer = "hereabouts perf e2e publish")
 public final class E2eCommand {}

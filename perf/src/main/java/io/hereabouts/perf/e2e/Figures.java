@@ -47,11 +47,4 @@ record Figures(Result.Builder result, Progress progress) {
                 .toList();
         result.target(Target.atMost(1 / limit, new Measurement(name + ", inverse", "×", inverse)));
     }
-
-    /** Adds the figure candidate ÷ baseline, and the target that it is at most {@code limit}. */
-    void atMost(double limit, String name, Measurement candidate, Measurement baseline) {
-        Measurement ratio = Measurement.ratio(name, candidate, baseline);
-        add(ratio, " (at most " + limit + ")");
-        result.target(Target.atMost(limit, ratio));
-    }
 }

@@ -7,6 +7,7 @@ import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,13 +43,12 @@ final class GeofencesBenchmark extends Benchmark {
         RunId run = RunId.random();
         try (StackFixture fixture = StackFixture.open(stack, progress);
                 TinyWorld world = TinyWorld.add(fixture, run.prefix(), ENTITIES);
-                Load fenced = Load.open(
-                        fixture.edge(), byGeofences(run, world), entity -> List.of(TinyWorld.location(entity)));
+                Load fenced = Load.open(fixture.edge(), byGeofences(run, world), TinyWorld::location);
                 Load named = Load.open(
                         fixture.edge(),
                         Load.Plan.ofAll(run, "neighborhoods", world, true, subscribers, 1, load.payload, seed))) {
-            LoadCandidate ours = new LoadCandidate("geofences", fenced, List.of());
-            LoadCandidate theirs = new LoadCandidate("neighborhoods", named, List.of());
+            LoadCandidate ours = new LoadCandidate("geofences", fenced, Optional::empty, 1);
+            LoadCandidate theirs = new LoadCandidate("neighborhoods", named, Optional::empty, 1);
             LoadCandidate.compare(List.of(ours, theirs), load, progress, result);
             // Targets are upper limits, so this target is the inverse ratio.
             result.target(Target.atMost(2, theirs.throughputRatio(ours)))
@@ -63,8 +63,7 @@ final class GeofencesBenchmark extends Benchmark {
                         List.of(new Load.Subscription(
                                 List.of(UserPropertyNames.DEFAULT.geofence(), "CIRCLE (0 0, " + (1_000 + number) + ")"),
                                 prefix + "/#")),
-                        entity -> true,
-                        false))
+                        entity -> true))
                 .toList();
         return new Load.Plan(run.value(), prefix, world.detectors(), true, 1, all, 1, load.payload, seed);
     }

@@ -8,11 +8,9 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -95,9 +93,7 @@ final class Load implements AutoCloseable {
                 long seed) {
             String prefix = run.prefix() + "/" + topic;
             Subscriber each = new Subscriber(
-                    List.of(new Subscription(prefix + "/#", spatial ? world.descriptor(0) : null)),
-                    entity -> true,
-                    false);
+                    List.of(new Subscription(prefix + "/#", spatial ? world.descriptor(0) : null)), entity -> true);
             return new Plan(
                     run.value(),
                     prefix,
@@ -128,7 +124,7 @@ final class Load implements AutoCloseable {
                             .toList(),
                     true,
                     Math.min(entities, publishers),
-                    List.of(new Subscriber(subscriptions, entity -> true, false)),
+                    List.of(new Subscriber(subscriptions, entity -> true)),
                     qos,
                     payload,
                     0);
@@ -144,11 +140,10 @@ final class Load implements AutoCloseable {
     /**
      * The description of one subscribing client.
      *
-     * @param wants tests, by the index of an entity, whether the client must receive that entity's messages
-     * @param filtersLocally true if the client discards unwanted messages itself; if false, an unwanted message
-     *     violates an invariant
+     * @param wants tests, by the index of an entity, whether the client must receive that entity's messages; any other
+     *     message violates an invariant
      */
-    record Subscriber(List<Subscription> subscriptions, IntPredicate wants, boolean filtersLocally) {}
+    record Subscriber(List<Subscription> subscriptions, IntPredicate wants) {}
 
     /** A topic filter with the user properties of its SUBSCRIBE packet, given as alternating names and values. */
     record Subscription(List<String> properties, String topicFilter) {
@@ -164,14 +159,18 @@ final class Load implements AutoCloseable {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // encoded once, and never compared
-    private record Template(LoadClient publisher, byte[] topic, Deque<byte[]> properties, int copies) {}
+    private record Template(LoadClient publisher, byte[] topic, byte[] properties, int copies) {}
 
     private final Plan plan;
     private final LoadClients clients;
     private final List<Template> templates = new ArrayList<>();
     private final PacketWriter writer = new PacketWriter(WRITE_BYTES);
+
+    /**
+     * Counts unexpected messages: those from other publishers, those that arrived after their round, and those that
+     * their subscriber should not have received.
+     */
     private final LongAdder foreign = new LongAdder();
-    private final LongAdder discarded = new LongAdder();
     private final LongAdder received = new LongAdder();
     private final Random random;
     private int rounds;
@@ -185,16 +184,15 @@ final class Load implements AutoCloseable {
 
     /** Connects the plan's clients and creates their subscriptions. The messages of this load have no location. */
     static Load open(MqttAddress broker, Plan plan) throws MeasurementException, InterruptedException {
-        return open(broker, plan, entity -> List.of());
+        return open(broker, plan, entity -> null);
     }
 
     /**
      * Connects the plan's clients and creates their subscriptions.
      *
-     * @param places maps the index of an entity to the locations that its messages cycle through; an empty list means
-     *     no location
+     * @param places maps the index of an entity to the location of its messages, or to null for no location
      */
-    static Load open(MqttAddress broker, Plan plan, IntFunction<List<Location>> places)
+    static Load open(MqttAddress broker, Plan plan, IntFunction<@Nullable Location> places)
             throws MeasurementException, InterruptedException {
         try {
             Load load = new Load(plan, LoadClients.of(broker));
@@ -211,7 +209,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    private void connectPublishers(IntFunction<List<Location>> places) throws IOException, InterruptedException {
+    private void connectPublishers(IntFunction<@Nullable Location> places) throws IOException, InterruptedException {
         List<LoadClient> publishers = new ArrayList<>();
         for (int p = 0; p < plan.publishers(); p++) {
             publishers.add(clients.connect(clientId("publisher-" + p), 0, new Listener(-1)));
@@ -219,20 +217,18 @@ final class Load implements AutoCloseable {
 
         for (String entity : plan.entities()) {
             int number = templates.size();
-            Deque<byte[]> properties = new ArrayDeque<>(2);
-            places.apply(number)
-                    .forEach(at -> properties.add(
-                            PacketWriter.userProperties(NAMES.entity(), entity, NAMES.location(), at.toString())));
-            if (properties.isEmpty()) {
-                properties.add(
-                        plan.spatial()
-                                ? PacketWriter.userProperties(NAMES.entity(), entity)
-                                : PacketWriter.userProperties());
+            Location place = places.apply(number);
+            List<String> properties = new ArrayList<>();
+            if (plan.spatial()) {
+                Collections.addAll(properties, NAMES.entity(), entity);
+            }
+            if (place != null) {
+                Collections.addAll(properties, NAMES.location(), place.toString());
             }
             templates.add(new Template(
                     publishers.get(number % publishers.size()),
                     PacketWriter.string(plan.topicPrefix() + "/" + number),
-                    properties,
+                    PacketWriter.userProperties(properties.toArray(String[]::new)),
                     plan.copies(number)));
         }
     }
@@ -347,21 +343,6 @@ final class Load implements AutoCloseable {
             for (int n = 0; System.nanoTime() < end; n++) {
                 Template template = next();
                 await(round, () -> template.publisher().mayPublish() && round.inFlight() + template.copies() <= copies);
-                publish(round, template, n, System.nanoTime());
-            }
-            return end(round);
-        } catch (IOException e) {
-            throw new MeasurementException("cannot publish", e);
-        }
-    }
-
-    /** Publishes a round of {@code count} messages as fast as the broker accepts them, regardless of deliveries. */
-    Round burst(int count) throws MeasurementException, InterruptedException {
-        Round round = begin();
-        try {
-            for (int n = 0; n < count; n++) {
-                Template template = next();
-                await(round, template.publisher()::mayPublish);
                 publish(round, template, n, System.nanoTime());
             }
             return end(round);
@@ -488,9 +469,8 @@ final class Load implements AutoCloseable {
     private void publish(PacketWriter to, Round round, Template template, int sequence, long due) throws IOException {
         byte[] payload = new PayloadHeader(plan.run(), round.number(), sequence, due).payload(plan.payload());
         round.published(template.copies());
-        byte[] properties = template.properties().remove();
-        template.properties().add(properties);
-        template.publisher().publish(to, plan.qos(), template.topic(), properties, payload);
+
+        template.publisher().publish(to, plan.qos(), template.topic(), template.properties(), payload);
     }
 
     /** Reports the acknowledgements and messages that one client receives to the current round. */
@@ -515,12 +495,9 @@ final class Load implements AutoCloseable {
         public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
             Round round = current;
             int entity = entity(topic);
-            Subscriber whose = plan.subscribers().get(subscriber);
-            boolean wanted = entity >= 0 && whose.wants().test(entity);
-            if (entity >= 0 && !wanted && whose.filtersLocally()) {
-                discarded.increment();
-                return;
-            }
+
+            boolean wanted =
+                    entity >= 0 && plan.subscribers().get(subscriber).wants().test(entity);
             PayloadHeader header = PayloadHeader.of(payload).orElse(null);
             if (round == null
                     || header == null
@@ -549,11 +526,6 @@ final class Load implements AutoCloseable {
         return -1;
     }
 
-    /** Returns the number of unwanted copies that locally filtering subscribers have discarded, in all rounds. */
-    long discarded() {
-        return discarded.sum();
-    }
-
     /**
      * Adds the invariants that every publication of these rounds was acknowledged, that every copy arrived once and in
      * order, and that nothing else arrived.
@@ -565,19 +537,11 @@ final class Load implements AutoCloseable {
                 .invariant(name + ": copies delivered", sum(rounds, Round::expected), sum(rounds, Round::delivered))
                 .invariant(name + ": duplicates", 0, sum(rounds, Round::duplicates))
                 .invariant(name + ": copies out of order", 0, sum(rounds, Round::outOfOrder))
-                .invariant(name + ": copies of others, or late", 0, foreign());
+                .invariant(name + ": copies of others, or late", 0, foreign.sum());
     }
 
     private static long sum(List<Round> rounds, ToLongFunction<Round> of) {
         return rounds.stream().mapToLong(of).sum();
-    }
-
-    /**
-     * Returns the number of unexpected messages so far: those from other publishers, those that arrived after their
-     * round, and those that their subscriber should not have received.
-     */
-    long foreign() {
-        return foreign.sum();
     }
 
     @Override

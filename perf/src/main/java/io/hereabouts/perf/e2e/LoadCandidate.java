@@ -15,39 +15,31 @@ import java.util.function.Supplier;
 
 /** A named {@link Load} that is compared with other loads, together with the figures of its rounds. Not thread-safe. */
 final class LoadCandidate {
-    /**
-     * A resource, such as CPU time, whose use per publication is reported for the throughput rounds.
-     *
-     * @param total supplies the amount used so far, or empty if the amount is unknown
-     */
-    record Cost(String title, String unit, Supplier<Optional<Double>> total) {}
 
     private record Figure(String title, String unit) {}
 
     private static final Figure P50 = new Figure("p50", "ms");
     private static final Figure THROUGHPUT = new Figure("throughput", "publications/s");
+    private static final Figure CPU = new Figure("process CPU per publication", "µs");
 
     private final String name;
     private final Load load;
-    private final List<Cost> costs;
+    private final Supplier<Optional<Duration>> cpuTime;
     private final int sharingWarmUp;
     private final List<Round> rounds = new ArrayList<>();
     private final Map<Figure, List<Double>> values = new LinkedHashMap<>();
 
-    LoadCandidate(String name, Load load, List<Cost> costs) {
-        this(name, load, costs, 1);
-    }
-
     /**
-     * Creates a candidate that shares its broker with other candidates.
+     * Creates a candidate without rounds.
      *
-     * @param sharingWarmUp the number of candidates on that broker, which divide its warm-up time among them
+     * @param cpuTime supplies the CPU time that the broker's process has used so far, or empty if that is unknown
+     * @param sharingWarmUp the number of candidates on the same broker, which divide its warm-up time among them
      */
-    LoadCandidate(String name, Load load, List<Cost> costs, int sharingWarmUp) {
+    LoadCandidate(String name, Load load, Supplier<Optional<Duration>> cpuTime, int sharingWarmUp) {
         this.sharingWarmUp = sharingWarmUp;
         this.name = name;
         this.load = load;
-        this.costs = costs;
+        this.cpuTime = cpuTime;
     }
 
     /**
@@ -98,22 +90,15 @@ final class LoadCandidate {
     }
 
     /**
-     * Runs one round at full speed, records its throughput and costs, and returns a summary for the progress output.
+     * Runs one round at full speed, records its throughput and CPU time, and returns a summary for the progress output.
      */
     private String throughput(LoadOptions options) throws MeasurementException, InterruptedException {
-        Map<Cost, Double> before = new LinkedHashMap<>();
-        costs.forEach(cost -> cost.total().get().ifPresent(total -> before.put(cost, total)));
-        long discarded = load.discarded();
+        Optional<Duration> before = cpuTime.get();
         Round round = load.atFullSpeed(options.window, options.roundLength());
         rounds.add(round);
-        double published = Math.max(1, round.published());
         add(THROUGHPUT, round.rate());
-        add(
-                new Figure("copies sent to subscribers per publication", "copies"),
-                (round.delivered() + load.discarded() - discarded) / published);
-        before.forEach((cost, then) -> cost.total()
-                .get()
-                .ifPresent(now -> add(new Figure(cost.title(), cost.unit()), (now - then) / published)));
+        before.flatMap(then -> cpuTime.get().map(now -> now.minus(then)))
+                .ifPresent(used -> add(CPU, used.toNanos() / 1e3 / Math.max(1, round.published())));
         return String.format(Locale.ROOT, "%s: %.0f/s", name, round.rate());
     }
 

@@ -70,7 +70,7 @@ final class LoadClient {
 
     /** Connects with Clean Start and this Session Expiry Interval, and waits for the CONNACK. */
     void connect(String id, int expirySeconds) throws IOException, InterruptedException {
-        await("CONNECT of " + id, connectAsync(new PacketWriter.Connect(id, true, expirySeconds, List.of(), null)));
+        await("CONNECT of " + id, connectAsync(new PacketWriter.Connect(id, true, expirySeconds, null)));
     }
 
     /** Sends the CONNECT, and returns a future for the reason code of the CONNACK. A refusal closes the connection. */

@@ -115,7 +115,6 @@ final class OverloadCase {
         CompletableFuture<Long> after = CompletableFuture.supplyAsync(
                 load::received, CompletableFuture.delayedExecutor(interval.toNanos(), TimeUnit.NANOSECONDS));
         Round round = bystanders.atRate(BYSTANDER_RATE, interval);
-        Quiescence.await(round::delivered, round.expected(), Duration.ofMinutes(1));
         double rate = (after.join() - before) * 1e9 / interval.toNanos();
         double heap = ProcessUsage.of(stack.process()).heapMebibytes();
         bystanderRounds.add(round);

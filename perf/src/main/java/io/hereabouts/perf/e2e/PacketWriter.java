@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -72,15 +71,9 @@ final class PacketWriter {
     /**
      * The content of a CONNECT packet. Keep Alive is always off.
      *
-     * @param userProperties alternating names and values
      * @param willTopic the topic name of a will at QoS 1 whose payload is the client id, or null for no will
      */
-    record Connect(
-            String clientId,
-            boolean cleanStart,
-            int expirySeconds,
-            List<String> userProperties,
-            @Nullable String willTopic) {}
+    record Connect(String clientId, boolean cleanStart, int expirySeconds, @Nullable String willTopic) {}
 
     PacketWriter connect(SocketChannel to, Connect connect) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -91,7 +84,7 @@ final class PacketWriter {
                 .array();
         body.writeBytes(string("MQTT"));
         body.writeBytes(new byte[] {5, (byte) flags, 0, 0});
-        body.writeBytes(properties(expiry, connect.userProperties().toArray(String[]::new)));
+        body.writeBytes(properties(expiry));
         body.writeBytes(string(connect.clientId()));
         if (connect.willTopic() != null) {
             body.writeBytes(userProperties());

@@ -7,13 +7,9 @@ import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,14 +24,13 @@ import picocli.CommandLine.Option;
         description = {
             "Measures the latency and throughput of publishing.",
             "One client publishes, with and without an entity. The baseline is the same clients on HiveMQ"
-                    + " CE without Hereabouts, or on an earlier build."
+                    + " CE without Hereabouts."
         },
         footer = {"hereabouts perf e2e publish --qos 1", "hereabouts perf e2e publish --set router.threads=2"})
 final class PublishBenchmark extends Benchmark {
     private static final double MAX_TIMES_PLAIN = 4;
     private static final double MAX_MILLIS = 3;
     private static final int TARGET_RATE = 1_000;
-    private static final double MIN_SHARE_OF_EARLIER = 0.9;
     private static final double MIN_SHARE_WITHOUT_ENTITY = 0.8;
 
     /**
@@ -53,8 +48,14 @@ final class PublishBenchmark extends Benchmark {
     @Mixin
     private LoadOptions load = new LoadOptions(TARGET_RATE, 120, 4_000, 100);
 
-    @Mixin
-    private BaselineOptions baseline;
+    @Option(names = "--plain", paramLabel = "HOST:PORT", description = "a running broker without Hereabouts")
+    private @Nullable String plainBroker;
+
+    @Option(
+            names = {"-q", "--qos"},
+            description = "QoS of publications and subscriptions")
+    @Range(min = 0, max = 1)
+    private int qos = 1;
 
     @Option(names = "--subscribers", description = "clients that each get every message")
     @Range(max = 1_000)
@@ -64,25 +65,13 @@ final class PublishBenchmark extends Benchmark {
     @Range(max = TinyWorld.MAX_DETECTORS)
     private int entities = 50;
 
-    @Option(
-            names = "--earlier-build",
-            paramLabel = "DIR",
-            description = "the lib directory of a build that is the baseline in place of HiveMQ CE")
-    private @Nullable Path earlierBuild;
-
     private final RunId run = RunId.random();
 
     @Override
     protected Map<String, String> parameters() {
-        if (earlierBuild == null) {
-            return Map.of();
-        }
-        if (stack.kafka() != null || baseline.plain().isPresent()) {
-            throw new IllegalArgumentException(
-                    "--earlier-build starts both stacks, expected neither --kafka nor --plain");
-        }
-        StackOptions.requireBuild(earlierBuild);
-        return Map.of("baseline", "an earlier build");
+        return plainBroker == null
+                ? Map.of()
+                : Map.of("plain", MqttAddress.parse(plainBroker).toString());
     }
 
     @Override
@@ -91,11 +80,9 @@ final class PublishBenchmark extends Benchmark {
                 TinyWorld world = addWorld(fixture);
                 Load entityLoad = open(fixture.edge(), world, true);
                 Load plainLoad = open(fixture.edge(), world, false)) {
-            LoadCandidate withEntity = new LoadCandidate("stack", entityLoad, cpu(fixture::stackCpu), 2);
-            LoadCandidate noEntity = new LoadCandidate("no entity", plainLoad, cpu(fixture::stackCpu), 2);
-            if (earlierBuild != null) {
-                compareWithEarlierBuild(withEntity, noEntity, result);
-            } else if (fixture.isExternal() && baseline.plain().isEmpty()) {
+            LoadCandidate withEntity = new LoadCandidate("stack", entityLoad, fixture::stackCpu, 2);
+            LoadCandidate noEntity = new LoadCandidate("no entity", plainLoad, fixture::stackCpu, 2);
+            if (fixture.isExternal() && plainBroker == null) {
                 LoadCandidate.compare(List.of(withEntity, noEntity), load, progress, result);
                 result.note("no plain broker was named, so all messages are on the stack's own edge");
             } else {
@@ -108,18 +95,6 @@ final class PublishBenchmark extends Benchmark {
                 .note("throughput: closed loop, " + load.window + " publications in flight");
     }
 
-    private void compareWithEarlierBuild(LoadCandidate withEntity, LoadCandidate noEntity, Result.Builder result)
-            throws MeasurementException, InterruptedException {
-        try (StackFixture fixture = StackFixture.open(stack, earlierBuild, progress);
-                TinyWorld world = addWorld(fixture);
-                Load clients = open(fixture.edge(), world, true)) {
-            LoadCandidate earlier = new LoadCandidate("earlier build", clients, cpu(fixture::stackCpu));
-            LoadCandidate.compare(List.of(withEntity, noEntity, earlier), load, progress, result);
-            requireThroughput(withEntity, earlier, MIN_SHARE_OF_EARLIER, 1, result);
-            requireThroughput(noEntity, earlier, MIN_SHARE_WITHOUT_ENTITY, 1, result);
-        }
-    }
-
     private void compareWithPlainBroker(
             StackFixture fixture,
             TinyWorld world,
@@ -127,17 +102,16 @@ final class PublishBenchmark extends Benchmark {
             LoadCandidate noEntity,
             Result.Builder result)
             throws MeasurementException, InterruptedException {
-        Optional<MqttAddress> named = baseline.plain();
-        try (Load clients =
-                Load.open(named.isPresent() ? named.get() : fixture.plainBroker(), plan("plain", world, false))) {
-            LoadCandidate plain = new LoadCandidate("plain", clients, cpu(fixture::plainCpu));
+        MqttAddress broker = plainBroker == null ? fixture.plainBroker() : MqttAddress.parse(plainBroker);
+        try (Load clients = Load.open(broker, plan("plain", world, false))) {
+            LoadCandidate plain = new LoadCandidate("plain", clients, fixture::plainCpu, 1);
             LoadCandidate.compare(List.of(withEntity, noEntity, plain), load, progress, result);
             if (load.rate == TARGET_RATE) {
                 result.target(Target.atMost(MAX_TIMES_PLAIN, withEntity.p50Ratio(plain)))
                         .target(Target.atMost(MAX_MILLIS, withEntity.p50()));
             }
             SHARES.stream()
-                    .filter(share -> share.qos() == baseline.qos && share.subscribers() == subscribers)
+                    .filter(share -> share.qos() == qos && share.subscribers() == subscribers)
                     .forEach(share -> requireThroughput(withEntity, plain, share.floor(), share.aim(), result));
         }
     }
@@ -162,11 +136,6 @@ final class PublishBenchmark extends Benchmark {
     }
 
     private Load.Plan plan(String topic, TinyWorld world, boolean withEntity) {
-        return Load.Plan.ofAll(run, topic, world, withEntity, subscribers, baseline.qos, load.payload, seed);
-    }
-
-    private static List<LoadCandidate.Cost> cpu(Supplier<Optional<Duration>> cpuTime) {
-        Supplier<Optional<Double>> micros = () -> cpuTime.get().map(time -> time.toNanos() / 1e3);
-        return List.of(new LoadCandidate.Cost("process CPU per publication", "µs", micros));
+        return Load.Plan.ofAll(run, topic, world, withEntity, subscribers, qos, load.payload, seed);
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.perf.e2e;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -14,7 +15,11 @@ import org.HdrHistogram.Histogram;
 final class Round {
 
     private static final int DIGITS = 3;
-    private static final Duration SETTLE = Duration.ofSeconds(10);
+
+    /** The longest pause between two arrivals. Deliveries pause for many seconds after a failover or under overload. */
+    private static final Duration SETTLE = Duration.ofMinutes(1);
+
+    private static final long POLL_MILLIS = 1;
 
     private final int number;
     private final List<SubscriberStats> subscriberStats;
@@ -59,10 +64,20 @@ final class Round {
     }
 
     /**
-     * Waits until every publication has been answered and every copy has arrived. Gives up after 10 s without progress.
+     * Waits until every publication has been answered and every copy has arrived. Gives up after a minute without progress.
      */
     void await() throws InterruptedException {
-        Quiescence.await(() -> answers() + delivered(), published() + expected(), SETTLE);
+        long arrived = -1;
+        long progressed = System.nanoTime();
+        for (long now = answers() + delivered(); now < published() + expected(); now = answers() + delivered()) {
+            if (now > arrived) {
+                arrived = now;
+                progressed = System.nanoTime();
+            } else if (System.nanoTime() - progressed > SETTLE.toNanos()) {
+                return;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
     }
 
     long published() {

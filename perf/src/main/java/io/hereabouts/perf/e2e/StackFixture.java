@@ -15,7 +15,6 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -52,7 +51,7 @@ final class StackFixture implements AutoCloseable {
     private @Nullable Mosquitto mosquitto;
     private final boolean isExternal;
 
-    private StackFixture(StackOptions options, @Nullable Path lib, TempDirectory directory, Progress progress)
+    private StackFixture(StackOptions options, TempDirectory directory, Progress progress)
             throws MeasurementException, InterruptedException {
         this.directory = directory;
         this.progress = progress;
@@ -63,13 +62,13 @@ final class StackFixture implements AutoCloseable {
             this.edge = Objects.requireNonNull(options.mqtt());
             return;
         }
-        progress.line(lib == null ? "starting a stack" : "starting a stack from " + lib);
+        progress.line("starting a stack");
         Map<String, String> own = new HashMap<>(settings);
         own.putAll(Map.of(
                 "data", directory.path().resolve("stack").toString(),
                 "kafka.port", "0",
                 "mqtt.port", "0"));
-        ChildProcess child = keep(lib == null ? Processes.stack(own) : Processes.stack(lib, own));
+        ChildProcess child = keep(Processes.stack(own));
         this.stack = child;
         settings.put("kafka.bootstrap-servers", child.endpoint("kafka"));
         this.edge = new MqttAddress(LOOPBACK, child.port("mqtt"));
@@ -82,19 +81,9 @@ final class StackFixture implements AutoCloseable {
      */
     static StackFixture open(StackOptions options, Progress progress)
             throws MeasurementException, InterruptedException {
-        return open(options, null, progress);
-    }
-
-    /**
-     * Starts a stack from a given build, or uses the running stack that the options name.
-     *
-     * @param lib the {@code lib} directory of the build, or null for this build
-     */
-    static StackFixture open(StackOptions options, @Nullable Path lib, Progress progress)
-            throws MeasurementException, InterruptedException {
         TempDirectory directory = TempDirectory.create();
         try {
-            StackFixture fixture = new StackFixture(options, lib, directory, progress);
+            StackFixture fixture = new StackFixture(options, directory, progress);
             if (fixture.isExternal()) {
                 ForeignTraffic.requireNone(fixture.wiring());
             }
@@ -210,41 +199,6 @@ final class StackFixture implements AutoCloseable {
 
     static MqttAddress address(ChildProcess edge) throws InterruptedException {
         return new MqttAddress(LOOPBACK, edge.port("mqtt"));
-    }
-
-    /** Starts a field edge whose uplink is at this port of the loopback address. */
-    ChildProcess fieldEdge(int uplinkPort) throws MeasurementException, InterruptedException {
-        progress.line("starting a field edge");
-        return keep(Processes.fieldEdge(Map.of(
-                "edge.mode",
-                "field",
-                "data",
-                directory.path().resolve("field").toString(),
-                "mqtt.port",
-                "0",
-                "http.port",
-                "0",
-                "field.uplink",
-                "mqtt://" + LOOPBACK + ":" + uplinkPort)));
-    }
-
-    /** Starts a sink that subscribes at the measured edge, and writes the payloads to the Kafka topic {@code topic}. */
-    ChildProcess sink(String topic, String topicFilter, String descriptor)
-            throws MeasurementException, InterruptedException {
-        progress.line("starting a sink");
-        return keep(Processes.sink(topic, edge, topicFilter, descriptor, onAnyHttpPort()));
-    }
-
-    /** Starts a source that publishes the JSON records of the Kafka topic {@code topic}, according to the mapping. */
-    ChildProcess source(String topic, String mapping) throws MeasurementException, InterruptedException {
-        progress.line("starting a source");
-        return keep(Processes.source(topic, mapping, onAnyHttpPort()));
-    }
-
-    private Map<String, String> onAnyHttpPort() {
-        Map<String, String> own = new HashMap<>(settings);
-        own.put("http.port", "0");
-        return own;
     }
 
     /** Starts HiveMQ CE without Hereabouts as a baseline, and returns its address. It keeps its sessions in memory. */

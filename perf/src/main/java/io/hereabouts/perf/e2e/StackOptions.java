@@ -2,8 +2,6 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.Benchmark;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,18 +32,6 @@ final class StackOptions implements Benchmark.Options {
         StackOptions options = new StackOptions();
         options.settings.putAll(settings);
         return options;
-    }
-
-    /**
-     * Validates the value of {@code --earlier-build}.
-     *
-     * @throws IllegalArgumentException if the path is not the {@code lib} directory of a build
-     */
-    static void requireBuild(Path lib) {
-        if (!Files.isDirectory(lib.resolve("perf"))) {
-            throw new IllegalArgumentException(
-                    "--earlier-build is " + lib + ", expected the lib directory of a build, which contains perf/");
-        }
     }
 
     /** Returns the {@code host:port} of the running stack's Kafka, or null if a new stack is to be started. */

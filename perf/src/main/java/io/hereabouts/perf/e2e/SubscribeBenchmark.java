@@ -48,7 +48,7 @@ final class SubscribeBenchmark extends Benchmark {
 
     private static final double MAX_MILLIS = 10;
     private static final int QOS = 1;
-    private static final long ARRIVAL_SECONDS = 10;
+    private static final long ARRIVAL_SECONDS = 60;
 
     /**
      * The kinds of subscription that are measured, in the order in which they are made. Each kind has its own client.

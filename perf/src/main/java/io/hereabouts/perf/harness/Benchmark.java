@@ -2,7 +2,6 @@ package io.hereabouts.perf.harness;
 
 import io.hereabouts.cli.launcher.ShutdownHook;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +46,7 @@ public abstract class Benchmark implements Callable<Integer> {
     private CommandSpec spec;
 
     /** The destination of progress messages, which is standard error. */
-    protected final Progress progress = line -> err().println(line);
+    protected final Progress progress = line -> spec.commandLine().getErr().println(line);
 
     /** A picocli mixin whose options need more than a {@link Range} to be validated and recorded in the result. */
     public interface Options {
@@ -78,11 +77,6 @@ public abstract class Benchmark implements Callable<Integer> {
      */
     protected boolean accepts(Result result) {
         return !check || result.meetsTargets();
-    }
-
-    /** Returns the command's standard error stream. */
-    protected final PrintWriter err() {
-        return spec.commandLine().getErr();
     }
 
     /**

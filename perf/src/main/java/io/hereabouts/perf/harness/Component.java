@@ -1,24 +1,15 @@
 package io.hereabouts.perf.harness;
 
-import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
-import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.cli.launcher.Component.Kind;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.Wiring;
-import io.hereabouts.connectors.ConnectorConfig;
-import io.hereabouts.connectors.SinkConfig;
-import io.hereabouts.connectors.SourceConfig;
-import io.hereabouts.connectors.UserTopic;
-import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.process.ParentProcess;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -97,49 +88,6 @@ enum Component {
                     part,
                     Map.of("http", part.httpPort(), "mqtt", part.mqttPort().orElse(0)));
         }
-    },
-
-    /**
-     * A sink that writes raw payloads. The arguments are the Kafka topic, the host and the port of an edge, the topic
-     * filter, the descriptor, and then its settings.
-     */
-    SINK {
-        @Override
-        Running start(List<String> arguments) throws Exception {
-            UserPropertyNames names = UserPropertyNames.DEFAULT;
-            SinkConfig.Subscriber subscriber = new SinkConfig.Subscriber(
-                    Mqtt5Client.builder().serverHost(arguments.get(1)).serverPort(Integer.parseInt(arguments.get(2))),
-                    Mqtt5Connect.builder().build(),
-                    Mqtt5Subscribe.builder()
-                            .topicFilter(arguments.get(3))
-                            .userProperties()
-                            .add(names.neighborhood(), arguments.get(4))
-                            .applyUserProperties()
-                            .build(),
-                    names);
-            UserTopic topic = new UserTopic(arguments.get(0), /* create= */ true);
-            return connector(
-                    new SinkConfig(topic.name(), subscriber, topic, SinkConfig.Format.RAW, null),
-                    arguments.subList(5, arguments.size()));
-        }
-    },
-
-    /** A source that reads JSON records. The arguments are the Kafka topic, the mapping, and then its settings. */
-    SOURCE {
-        @Override
-        Running start(List<String> arguments) throws Exception {
-            UserTopic topic = new UserTopic(arguments.get(0), /* create= */ true);
-            return connector(
-                    new SourceConfig(
-                            "perf",
-                            topic,
-                            Mapping.parseForRecords(arguments.get(1)),
-                            null,
-                            0,
-                            /* isReplayed= */ false,
-                            null),
-                    arguments.subList(2, arguments.size()));
-        }
     };
 
     static final String LOOPBACK = "127.0.0.1";
@@ -148,12 +96,6 @@ enum Component {
     record Running(AutoCloseable part, Map<String, ?> endpoints) {}
 
     abstract Running start(List<String> arguments) throws Exception;
-
-    private static Running connector(ConnectorConfig config, List<String> settings) throws Exception {
-        io.hereabouts.cli.launcher.Component part =
-                io.hereabouts.cli.launcher.Component.start(config, settings(settings), waits -> {});
-        return new Running(part, Map.of("http", part.httpPort()));
-    }
 
     private static StackSettings settings(List<String> arguments) throws InvalidSettingsException {
         return Settings.load(Optional.empty(), ParentProcess.parseSettings(arguments), System.getenv());

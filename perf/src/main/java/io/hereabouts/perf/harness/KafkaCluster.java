@@ -51,36 +51,20 @@ public final class KafkaCluster implements AutoCloseable {
      */
     public static KafkaCluster start(Path directory, int size, Map<String, String> more)
             throws IOException, GeneralSecurityException {
-        return new KafkaCluster(directory, size, more, size > 1 ? KafkaSecurity.make(directory) : null, null);
+        return new KafkaCluster(directory, size, more, size > 1 ? KafkaSecurity.make(directory) : null);
     }
 
-    /**
-     * Starts brokers without security that clients reach through the delaying network. Replication between the brokers
-     * is not delayed. This method does not wait for the brokers; {@link #startAll} does.
-     */
-    public static KafkaCluster behind(DelayingNetwork network, Path directory, int size) throws IOException {
-        return new KafkaCluster(directory, size, Map.of(), null, network);
-    }
-
-    private KafkaCluster(
-            Path directory,
-            int size,
-            Map<String, String> more,
-            @Nullable KafkaSecurity security,
-            @Nullable DelayingNetwork network)
-            throws IOException {
-        // Each node has a port for the listeners BROKER, CONTROLLER and DISTANT.
+    private KafkaCluster(Path directory, int size, Map<String, String> more, @Nullable KafkaSecurity security) {
+        // Each node has a port for the listeners BROKER and CONTROLLER.
         List<Integer> ports = IntStream.generate(Ports::free)
                 .distinct()
-                .limit(3L * size)
+                .limit(2L * size)
                 .boxed()
                 .toList();
         List<String> addresses =
                 ports.stream().map(port -> LOOPBACK + ":" + port).toList();
         String servers = String.join(",", addresses.subList(0, size));
-        stackSettings.put(
-                "kafka.bootstrap-servers",
-                network == null ? servers : String.join(",", addresses.subList(2 * size, 3 * size)));
+        stackSettings.put("kafka.bootstrap-servers", servers);
         stackSettings.put("topics.replication", String.valueOf(size));
         Map<String, Object> client = new HashMap<>(Map.of(
                 AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -109,15 +93,6 @@ public final class KafkaCluster implements AutoCloseable {
         for (int id = 0; id < size; id++) {
             settings.put("node.id", String.valueOf(id));
             settings.put("listeners", "BROKER://" + addresses.get(id) + ",CONTROLLER://" + addresses.get(size + id));
-            if (network != null) {
-                int port = ports.get(2 * size + id);
-                settings.merge("listeners", ",DISTANT://" + LOOPBACK + ":" + port, String::concat);
-                settings.put(
-                        "advertised.listeners",
-                        "BROKER://" + addresses.get(id) + ",DISTANT://" + LOOPBACK + ":" + network.proxy(port));
-                settings.put(
-                        "listener.security.protocol.map", "BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT,DISTANT:PLAINTEXT");
-            }
             brokers.add(Processes.startKafka(directory.resolve(name(id)), ports.get(id), settings));
         }
     }

@@ -1,6 +1,5 @@
 package io.hereabouts.perf.harness;
 
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -24,14 +23,6 @@ public final class PostgisOptions implements Benchmark.Options {
             server = PostgisServer.of(url);
         }
         return server;
-    }
-
-    /**
-     * Returns the command-line arguments that pass the same option on to another benchmark, or an empty list if it was
-     * not given.
-     */
-    public List<String> arguments() {
-        return url == null ? List.of() : List.of("--postgis", url);
     }
 
     @Override

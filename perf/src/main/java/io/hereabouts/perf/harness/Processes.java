@@ -1,7 +1,6 @@
 package io.hereabouts.perf.harness;
 
 import io.hereabouts.cli.launcher.Component.Kind;
-import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import java.io.UncheckedIOException;
@@ -65,27 +64,9 @@ public final class Processes {
         return startIsolated(measured(Component.PLAIN).arguments(port));
     }
 
-    /** Starts a field edge with 192 MiB of heap, which is what a small gateway device can spare. */
-    public static ChildProcess fieldEdge(Map<String, String> settings)
-            throws MeasurementException, InterruptedException {
-        return startIsolated(measured(Component.PART)
-                .options(List.of("-Xmx192m"))
-                .arguments(Kind.EDGE.name())
-                .settings(settings));
-    }
-
     /** Starts a whole stack in one JVM: Kafka, a resolver, a router and an edge. */
     public static ChildProcess stack(Map<String, String> settings) throws MeasurementException, InterruptedException {
         return startIsolated(measured(Component.STACK).settings(settings));
-    }
-
-    /**
-     * Starts a whole stack from the {@code lib} directory of another build, with the same JVM options as for this
-     * build.
-     */
-    public static ChildProcess stack(Path lib, Map<String, String> settings)
-            throws MeasurementException, InterruptedException {
-        return startIsolated(measured(Component.STACK).classPath(lib + "/*").settings(settings));
     }
 
     /**
@@ -99,33 +80,13 @@ public final class Processes {
         return environment ? awaitReady(jvm::start) : startIsolated(jvm);
     }
 
-    /**
-     * Starts a sink that creates the Kafka topic {@code topic}, and writes the raw payloads of a neighborhood to it.
-     */
-    public static ChildProcess sink(
-            String topic, MqttAddress edge, String topicFilter, String descriptor, Map<String, String> settings)
-            throws MeasurementException, InterruptedException {
-        return startIsolated(measured(Component.SINK)
-                .arguments(topic, edge.host(), edge.port(), topicFilter, descriptor)
-                .settings(settings));
-    }
-
-    /**
-     * Starts a source that creates the Kafka topic {@code topic}, and publishes its records according to the mapping.
-     */
-    public static ChildProcess source(String topic, String mapping, Map<String, String> settings)
-            throws MeasurementException, InterruptedException {
-        return startIsolated(
-                measured(Component.SOURCE).arguments(topic, mapping).settings(settings));
-    }
-
     /** Starts a new process with the same command line as one that has ended. */
     public static ChildProcess restart(ChildProcess ended) throws MeasurementException, InterruptedException {
         return awaitReady(ended::restart);
     }
 
     /** Returns the options of this JVM that every child JVM needs too, such as those for logging and native access. */
-    public static List<String> inheritedOptions() {
+    private static List<String> inheritedOptions() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> INHERITED_OPTIONS.stream().anyMatch(option::startsWith))
                 .toList();

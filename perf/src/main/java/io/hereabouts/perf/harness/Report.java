@@ -2,27 +2,19 @@ package io.hereabouts.perf.harness;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Formats a {@link Result} as text or JSON, and reads it back from JSON. */
+/** Formats a {@link Result} as text or JSON. */
 public final class Report {
 
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .enable(SerializationFeature.INDENT_OUTPUT)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
+    private static final JsonMapper MAPPER =
+            JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
     private Report() {}
 
@@ -52,20 +44,14 @@ public final class Report {
         }
         line(text, result.invariantsHold() ? "all invariants hold" : "an invariant is VIOLATED");
         for (Target target : result.targets()) {
-            String measured = number(target.measured());
-            if (target.limit() == null) {
-                line(text, "tracked %s: %s %s", target.of(), measured, target.unit());
-            } else {
-                String verdict = target.met() ? "met" : "MISSED";
-                line(
-                        text,
-                        "target %s ≤ %s %s: %s, %s",
-                        target.of(),
-                        number(target.limit()),
-                        target.unit(),
-                        measured,
-                        verdict);
-            }
+            line(
+                    text,
+                    "target %s ≤ %s %s: %s, %s",
+                    target.of(),
+                    number(target.limit()),
+                    target.unit(),
+                    number(target.measured()),
+                    target.met() ? "met" : "MISSED");
         }
         return text.toString();
     }
@@ -93,63 +79,19 @@ public final class Report {
         }
     }
 
-    /**
-     * Parses a result from JSON. Derived values in the document, such as medians, are ignored and computed again. The
-     * returned result has no graphs.
-     *
-     * @throws IllegalArgumentException if the text is not in the format that {@link #json} writes
-     */
-    public static Result parse(String json) {
-        try {
-            Document document = MAPPER.readValue(json, Document.class);
-            return new Result(
-                    Objects.requireNonNull(document.scenario()),
-                    Objects.requireNonNull(document.environment()),
-                    orNone(document.notes()),
-                    orNone(document.figures()).stream()
-                            .map(f -> new Measurement(f.of(), f.unit(), f.rounds()))
-                            .toList(),
-                    orNone(document.invariants()),
-                    orNone(document.targets()).stream()
-                            .map(t -> new Target(t.of(), t.unit(), t.limit(), t.measured()))
-                            .toList(),
-                    List.of());
-        } catch (JsonProcessingException | NullPointerException e) {
-            throw new IllegalArgumentException("no result of a measurement", e);
-        }
-    }
-
-    /**
-     * Reads a result from a JSON file.
-     *
-     * @throws IllegalArgumentException if the file cannot be read or contains no result; the message names the file
-     */
-    public static Result read(Path file) {
-        try {
-            return parse(Files.readString(file));
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + ": cannot be read: " + e.getMessage(), e);
-        }
-    }
-
-    private static <T> List<T> orNone(@Nullable List<T> list) {
-        return list == null ? List.of() : list;
-    }
-
     private record Figure(String of, String unit, double median, double min, double max, List<Double> rounds) {}
 
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record Verdict(String of, String unit, @Nullable Double limit, double measured, boolean met) {}
+    private record Verdict(String of, String unit, double limit, double measured, boolean met) {}
 
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     private record Document(
             Scenario scenario,
             Environment environment,
-            @Nullable List<String> notes,
-            @Nullable List<Figure> figures,
-            @Nullable List<Invariant> invariants,
+            List<String> notes,
+            List<Figure> figures,
+            List<Invariant> invariants,
             boolean invariantsHold,
-            @Nullable List<Verdict> targets) {}
+            List<Verdict> targets) {}
 
     private static String parameters(Map<String, String> parameters) {
         return parameters.entrySet().stream()
@@ -167,7 +109,7 @@ public final class Report {
     }
 
     /** Appends one formatted line, without trailing spaces and independent of the default locale. */
-    public static void line(StringBuilder text, String format, Object... args) {
+    private static void line(StringBuilder text, String format, Object... args) {
         text.append(String.format(Locale.ROOT, format, args).stripTrailing()).append('\n');
     }
 }

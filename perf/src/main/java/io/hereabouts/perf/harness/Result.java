@@ -9,7 +9,7 @@ import java.util.List;
  * @param notes lines of text that a reader needs in order to interpret the figures
  * @param figures the measured values
  * @param invariants the correctness checks; if one is violated, the figures are void
- * @param targets the figures that have an upper limit, or that are tracked from result to result
+ * @param targets the figures that have an upper limit
  * @param graphs the line charts for {@code --plot}, which are not part of the JSON
  */
 public record Result(

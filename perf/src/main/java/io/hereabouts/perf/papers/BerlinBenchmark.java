@@ -14,7 +14,6 @@ import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.harness.TemporaryDatabase;
 import io.hereabouts.perf.route.FixedRateRun;
 import io.hereabouts.perf.route.KafkaOptions;
-import io.hereabouts.perf.world.BerlinOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

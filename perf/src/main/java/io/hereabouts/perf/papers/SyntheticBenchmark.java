@@ -11,9 +11,6 @@ import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.harness.TemporaryDatabase;
-import io.hereabouts.perf.world.CityCopies;
-import io.hereabouts.perf.world.ResolveQuery;
-import io.hereabouts.perf.world.ResolveWorlds;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldUnavailableException;
 import java.sql.Connection;
@@ -126,10 +123,10 @@ final class SyntheticBenchmark extends Benchmark {
         if (experiments.isEmpty()) {
             return;
         }
-        List<PhysicalEntity> entities = CityCopies.of(seed, null).entities(worldSize);
+        List<PhysicalEntity> entities = CityCopies.entities(seed, worldSize);
         try (ResolveWorlds worlds = ResolveWorlds.fill(postgis.server(), entities, progress)) {
             PaperResolutions resolutions =
-                    new PaperResolutions(plan, worlds, new ResolveQuery.Source(seed, entities), progress);
+                    new PaperResolutions(plan, worlds, new RandomAreas(seed, entities), progress);
             for (PaperExperiment experiment : experiments) {
                 report(result, experiment, resolutions.measure(experiment, experiment.xs(most)));
             }

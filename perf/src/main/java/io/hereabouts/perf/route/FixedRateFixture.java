@@ -4,19 +4,16 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.perf.harness.MachineUsage;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -29,7 +26,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class FixedRateFixture implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final EdgeId EDGE = EdgeId.of("edge-0");
     private static final TopicFilter EVERYTHING = TopicFilter.parse("#");
@@ -47,64 +44,34 @@ final class FixedRateFixture implements AutoCloseable {
      * @param nanos the exact length of the interval
      * @param routed the number of publications that the router processed
      * @param cpuNanos the CPU time of the router's stream threads
-     * @param machine the usage of all processes and the kernel, or empty if the system does not report it
      * @param lag the publications that were due but not routed at the end of the interval, divided by the rate; in
      *     seconds
      */
-    record Second(long nanos, long routed, long cpuNanos, Optional<MachineUsage> machine, double lag) {}
+    record Second(long nanos, long routed, long cpuNanos, double lag) {}
 
     /**
-     * The outcome of a run at a fixed rate. The counts include the warm-up, but {@code seconds} does not.
+     * The outcome of a run at a fixed rate.
      *
      * @param from the offset of the run's first delivery
      */
-    record Outcome(List<Second> seconds, long sent, long acknowledged, long from, long delivered) {
-
-        double perSecond() {
-            return 1e9 * routed() / seconds.stream().mapToLong(Second::nanos).sum();
-        }
+    record Outcome(List<Second> seconds, long sent, long acknowledged, long from) {
 
         double cpuMicros() {
-            return seconds.stream().mapToLong(Second::cpuNanos).sum() / 1e3 / routed();
+            return seconds.stream().mapToLong(Second::cpuNanos).sum()
+                    / 1e3
+                    / seconds.stream().mapToLong(Second::routed).sum();
         }
 
         List<Double> lag() {
             return seconds.stream().map(Second::lag).toList();
         }
 
-        /** Returns the number of cores that the router's stream threads kept busy, for each second. */
-        List<Double> routerCores() {
-            return seconds.stream().map(s -> s.cpuNanos() / (double) s.nanos()).toList();
-        }
-
-        /**
-         * Returns the number of busy cores of the whole machine for each second, or an empty list if the system does
-         * not report it.
-         */
-        List<Double> machineCores() {
-            return seconds.stream()
-                    .flatMap(s -> s.machine().map(use -> use.cpuMillis() * 1e6 / s.nanos()).stream())
-                    .toList();
-        }
-
-        double lagInFirstTenth() {
-            return lag(seconds.subList(0, tenth()));
-        }
-
         double lagInLastTenth() {
-            return lag(seconds.subList(seconds.size() - tenth(), seconds.size()));
-        }
-
-        private long routed() {
-            return seconds.stream().mapToLong(Second::routed).sum();
-        }
-
-        private int tenth() {
-            return Math.max(1, seconds.size() / 10);
-        }
-
-        private static double lag(List<Second> some) {
-            return some.stream().mapToDouble(Second::lag).average().orElseThrow();
+            int tenth = Math.max(1, seconds.size() / 10);
+            return seconds.subList(seconds.size() - tenth, seconds.size()).stream()
+                    .mapToDouble(Second::lag)
+                    .average()
+                    .orElseThrow();
         }
     }
 
@@ -160,9 +127,9 @@ final class FixedRateFixture implements AutoCloseable {
     /**
      * Starts a router in a new consumer group, and waits until it has answered each interest with an Applied record.
      */
-    Candidate startRouter(String name, SimpleMeterRegistry registry) throws InterruptedException, MeasurementException {
+    MeasuredRouter startRouter(String name) throws InterruptedException, MeasurementException {
         long answered = end() + inputs.interests();
-        Candidate router = RouterCandidate.start(config(name), registry);
+        MeasuredRouter router = MeasuredRouter.start(config(name));
         try {
             awaitEnd(answered, router, "interests are applied");
             return router;
@@ -178,13 +145,11 @@ final class FixedRateFixture implements AutoCloseable {
      *
      * @param publications the records to send in turn; the entity of each must be in a neighborhood
      * @param rate publications per second
-     * @param warmUp the seconds of load before the measured seconds
      */
     Outcome sustain(
-            Candidate router,
+            MeasuredRouter router,
             List<ProducerRecord<byte[], byte[]>> publications,
             int rate,
-            int warmUp,
             int seconds,
             Progress progress)
             throws InterruptedException, MeasurementException {
@@ -192,8 +157,8 @@ final class FixedRateFixture implements AutoCloseable {
         FixedRateLoad load = inputs.sendAtRate(publications, rate);
         List<Second> watched = new ArrayList<>();
         try (load) {
-            TimeUnit.SECONDS.sleep(warmUp);
-            StreamThreads threads = StreamThreads.of(router.applicationId());
+
+            StreamThreads threads = router.threads();
             while (watched.size() < seconds) {
                 Second second = watch(router, threads, load, rate);
                 watched.add(second);
@@ -204,49 +169,40 @@ final class FixedRateFixture implements AutoCloseable {
             }
         }
         awaitEnd(from + load.acknowledged(), router, "deliveries are written");
-        return new Outcome(watched, load.sent(), load.acknowledged(), from, end() - from);
+        return new Outcome(watched, load.sent(), load.acknowledged(), from);
     }
 
-    private static Second watch(Candidate router, StreamThreads threads, FixedRateLoad load, int rate)
+    private static Second watch(MeasuredRouter router, StreamThreads threads, FixedRateLoad load, int rate)
             throws InterruptedException, MeasurementException {
         long begin = System.nanoTime();
         long cpu = threads.cpuNanos();
-        Optional<MachineUsage> used = MachineUsage.now();
         long before = router.processed();
         TimeUnit.SECONDS.sleep(1);
         if (load.failure() != null) {
             throw new MeasurementException("cannot write a publication to Kafka", load.failure());
         }
-        requireAlive(router);
+        router.requireAlive();
         long routed = router.processed();
         // The lag counts the due publications and not the sent ones, so that a blocked producer cannot hide it.
         double lag = (load.due() - routed) / (double) rate;
-        Optional<MachineUsage> machine = MachineUsage.now().flatMap(now -> used.map(now::since));
-        return new Second(System.nanoTime() - begin, routed - before, threads.cpuNanos() - cpu, machine, lag);
+        return new Second(System.nanoTime() - begin, routed - before, threads.cpuNanos() - cpu, lag);
     }
 
     /** Reads the edge's deliveries from this offset to the end, and counts them in the audit. */
     void audit(RouteAudit audit, long from) {
-        audit.router(reader, deliveries, from);
+        audit.read(reader, deliveries, from);
     }
 
-    private void awaitEnd(long offset, Candidate router, String what)
+    private void awaitEnd(long offset, MeasuredRouter router, String what)
             throws InterruptedException, MeasurementException {
         long begin = System.nanoTime();
         while (end() < offset) {
-            requireAlive(router);
+            router.requireAlive();
             if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
                 throw new MeasurementException(
                         "timed out after " + TIMEOUT.toMinutes() + " min waiting until all " + what);
             }
             TimeUnit.SECONDS.sleep(1);
-        }
-    }
-
-    private static void requireAlive(Candidate router) throws MeasurementException {
-        String problem = router.problem();
-        if (!problem.isEmpty()) {
-            throw new MeasurementException(router.applicationId() + ": " + problem);
         }
     }
 

@@ -9,7 +9,6 @@ import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -64,9 +63,9 @@ public record FixedRateRun(
         List<ProducerRecord<byte[], byte[]>> publications = publishers.stream()
                 .map(entity -> fixture.inputs().publication(entity, "perf/state/" + entity, PAYLOAD_BYTES, random))
                 .toList();
-        try (Candidate router = fixture.startRouter("router", new SimpleMeterRegistry())) {
+        try (MeasuredRouter router = fixture.startRouter("router")) {
             progress.line("router: " + seconds + " s");
-            return fixture.sustain(router, publications, rate, /* warmUp= */ 0, seconds, progress);
+            return fixture.sustain(router, publications, rate, seconds, progress);
         }
     }
 

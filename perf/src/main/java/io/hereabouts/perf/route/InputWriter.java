@@ -97,12 +97,11 @@ final class InputWriter implements AutoCloseable {
                 .setUserProperties(List.of())
                 .setPayload(ByteBuffer.wrap(payload))
                 .build();
-        return record(topics.publications(), entity, Framing.encode(publication));
-    }
-
-    /** Creates a record for a Kafka topic, with the entity's id as its key and in the entity's partition. */
-    ProducerRecord<byte[], byte[]> record(String topic, EntityId entity, byte[] value) {
-        return new ProducerRecord<>(topic, Partitions.partitionOf(entity, topics.partitions()), entity.bytes(), value);
+        return new ProducerRecord<>(
+                topics.publications(),
+                Partitions.partitionOf(entity, topics.partitions()),
+                entity.bytes(),
+                Framing.encode(publication));
     }
 
     void send(ProducerRecord<byte[], byte[]> record) {

@@ -9,19 +9,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads the output of a router or of the {@link IdentityTopology}, and counts it for the invariants. A router must
+ * Reads the output of a router, and counts it for the invariants. A router must
  * deliver each publication once to each edge, with the handles of all neighborhoods of its entity.
  */
 final class RouteAudit {
 
     private final ToIntFunction<byte[]> neighborhoodsOfEntity;
-    private long copies;
     private long deliveries;
     private long duplicates;
     private long wrong;
@@ -35,18 +33,12 @@ final class RouteAudit {
         this.neighborhoodsOfEntity = neighborhoodsOfEntity;
     }
 
-    /**
-     * Counts the records that the identity topology wrote to this partition, from the offset {@code from} to the end.
-     */
-    void identity(TopicReader reader, TopicPartition partition, long from) {
-        read(reader, partition, from, record -> copies++);
-    }
-
     /** Counts and checks the deliveries in one edge's partition, from the offset {@code from} to the end. */
-    void router(TopicReader reader, TopicPartition partition, long from) {
+    void read(TopicReader reader, TopicPartition partition, long from) {
         Map<Integer, BitSet> seen = new HashMap<>();
-        read(reader, partition, from, record -> deliveryIn(record)
-                .ifPresentOrElse(delivery -> count(record.key(), delivery, seen), () -> wrong++));
+        reader.assign(List.of(partition)).consumer().seek(partition, from);
+        reader.readToEnd(record ->
+                deliveryIn(record).ifPresentOrElse(delivery -> count(record.key(), delivery, seen), () -> wrong++));
     }
 
     /** Decodes a record as a delivery. Returns empty for any other record, such as a router's Applied. */
@@ -69,17 +61,6 @@ final class RouteAudit {
         if (delivery.getHandles().stream().distinct().count() != neighborhoodsOfEntity.applyAsInt(entity)) {
             wrong++;
         }
-    }
-
-    private static void read(
-            TopicReader reader, TopicPartition partition, long from, Consumer<ConsumerRecord<byte[], byte[]>> each) {
-        reader.assign(List.of(partition)).consumer().seek(partition, from);
-        reader.readToEnd(each);
-    }
-
-    /** Returns the number of records that the identity topology wrote. */
-    long copies() {
-        return copies;
     }
 
     /** Returns the number of deliveries that the router wrote, including duplicates. */

@@ -1,14 +1,13 @@
 package io.hereabouts.perf.route;
 
-import io.hereabouts.perf.route.index.IndexBenchmark;
 import picocli.CommandLine.Command;
 
-/** The command {@code perf route}, which groups the benchmarks of the router and its filter index. */
+/** The command {@code perf route}, which groups the benchmarks of the router. */
 @Command(
         name = "route",
         mixinStandardHelpOptions = true,
-        description = "Measures the router and its filter index.",
+        description = "Measures the router without MQTT.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {ThroughputBenchmark.class, IndexBenchmark.class, SustainBenchmark.class, ScaleBenchmark.class},
-        footer = "hereabouts perf route throughput")
+        subcommands = ScaleBenchmark.class,
+        footer = "hereabouts perf route scale")
 public final class RouteCommand {}

@@ -1,6 +1,5 @@
 package io.hereabouts.perf.route;
 
-import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.router.RouterConfig;
@@ -22,17 +21,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * Kafka topics that are filled once with the filters and publications of one {@link RouteCase}, and then read in every
- * round. Each round runs a router or the identity topology in a new consumer group, which reads all publications from
+ * Kafka topics that are filled once with the filters and publications of one {@link RouteWorkload}, and then read in every
+ * round. Each round runs a router in a new consumer group, which reads all publications from
  * the beginning. A {@link RouteAudit} checks the output. Not thread-safe.
  */
 final class RouteFixture implements AutoCloseable {
 
-    private static final EdgeId IDENTITY = EdgeId.of("identity");
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final RouteWorkload workload;
-    private final RouteCase shape;
     private final KafkaFixture kafka;
     private final TopicCatalogue topics;
 
@@ -41,27 +38,30 @@ final class RouteFixture implements AutoCloseable {
     private final RouteAudit audit;
     private final int records;
     private int routerRuns;
-    private int identityRuns;
 
-    private RouteFixture(RouteWorkload workload, RouteCase shape, KafkaFixture kafka) {
+    private RouteFixture(String id, RouteWorkload workload, KafkaFixture kafka) {
         this.workload = workload;
-        this.shape = shape;
         this.kafka = kafka;
-        this.topics = kafka.topics(shape.id(), workload.partitions());
-        this.audit = new RouteAudit(entity -> shape.neighborhoodsOfEntity());
-        this.records = shape.records(workload.records());
+        this.topics = kafka.topics(id, workload.partitions());
+        this.audit = new RouteAudit(entity -> 1);
+        this.records = workload.publicationsPerRound();
         this.admin = Admin.create(kafka.connection().base("perf-admin"));
         this.reader = TopicReader.open(kafka.connection().consumer("perf-audit"));
     }
 
-    /** Creates the Kafka topics, and writes the filters and the publications to them. */
-    static RouteFixture write(RouteWorkload workload, RouteCase shape, KafkaFixture kafka)
+    /**
+     * Creates the Kafka topics, and writes the filters and the publications to them.
+     *
+     * @param id a part of the Kafka topics' names that distinguishes them from those of other fixtures
+     */
+    static RouteFixture write(String id, RouteWorkload workload, KafkaFixture kafka)
             throws InterruptedException, ExecutionException {
-        RouteFixture fixture = new RouteFixture(workload, shape, kafka);
+        RouteFixture fixture = new RouteFixture(id, workload, kafka);
         try (TopicAdmin topicAdmin = new TopicAdmin(kafka.connection(), fixture.topics);
                 InputWriter out = new InputWriter(kafka.connection(), fixture.topics)) {
             topicAdmin.create(fixture.specs().toList());
-            new RouteInputs(workload, shape, out).write();
+            workload.writeFilters(out);
+            workload.writePublications(out);
             return fixture;
         } catch (RuntimeException | InterruptedException | ExecutionException e) {
             fixture.close();
@@ -71,35 +71,20 @@ final class RouteFixture implements AutoCloseable {
 
     /** Runs a new router over all publications, audits its deliveries, and returns its figures. */
     RouteRound router() throws MeasurementException, InterruptedException, ExecutionException {
-        List<TopicPartition> outputs = shape.edgeIds().stream()
+        List<TopicPartition> outputs = workload.edgeIds().stream()
                 .map(edge -> new TopicPartition(topics.deliveries(edge), 0))
                 .toList();
         Map<TopicPartition, Long> begin = Map.copyOf(reader.consumer().endOffsets(outputs));
         Map<TopicPartition, Long> end = new HashMap<>();
-        long written = shape.matches() ? records : 0;
-        begin.forEach((partition, offset) -> end.put(partition, offset + written));
+
+        begin.forEach((partition, offset) -> end.put(partition, offset + records));
         RouterConfig config = kafka.router(topics, "router-" + routerRuns++);
         commitFilterOffsets(config);
         RouteRound figures;
-        try (Candidate router = RouterCandidate.start(config)) {
+        try (MeasuredRouter router = MeasuredRouter.start(config)) {
             figures = RouteRound.measure(router, records, end, reader.consumer());
         }
-        begin.forEach((partition, offset) -> audit.router(reader, partition, offset));
-        return figures;
-    }
-
-    /** Runs a new {@link IdentityTopology} over all publications, counts its output, and returns its figures. */
-    RouteRound identity() throws MeasurementException, InterruptedException {
-        TopicPartition output = new TopicPartition(topics.deliveries(IDENTITY), 0);
-        long begin = reader.consumer().endOffsets(List.of(output)).getOrDefault(output, 0L);
-        // The identity topology also copies the probe record that TopicAdmin wrote to each new partition.
-        long all = records + (long) workload.partitions();
-        RouteRound figures;
-        try (Candidate identity =
-                IdentityTopology.start(kafka.router(topics, "identity-" + identityRuns++), output.topic())) {
-            figures = RouteRound.measure(identity, all, Map.of(output, begin + all), reader.consumer());
-        }
-        audit.identity(reader, output, begin);
+        begin.forEach((partition, offset) -> audit.read(reader, partition, offset));
         return figures;
     }
 
@@ -119,19 +104,14 @@ final class RouteFixture implements AutoCloseable {
 
     /** Adds the invariants that all rounds so far wrote exactly the expected records. */
     void invariants(String name, Result.Builder result) {
-        result.invariant(name + ": deliveries", (long) routerRuns * records * shape.fanOut(), audit.deliveries())
+        result.invariant(name + ": deliveries", (long) routerRuns * records * workload.edges(), audit.deliveries())
                 .invariant(name + ": duplicate deliveries", 0, audit.duplicates())
                 .invariant(name + ": wrong deliveries", 0, audit.wrong());
-        if (identityRuns > 0) {
-            result.invariant(name + ": copies by identity", (long) identityRuns * records, audit.copies());
-        }
     }
 
     private Stream<TopicSpec> specs() {
         return Stream.concat(
-                        topics.fixed().stream(),
-                        Stream.concat(shape.edgeIds().stream(), Stream.of(IDENTITY))
-                                .map(topics::deliveriesOf))
+                        topics.fixed().stream(), workload.edgeIds().stream().map(topics::deliveriesOf))
                 .map(spec -> {
                     Map<String, String> settings = new TreeMap<>(spec.settings());
                     // Deleted Kafka topics must free their disk space at once, because the next case needs it.

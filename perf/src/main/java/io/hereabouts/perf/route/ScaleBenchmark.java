@@ -45,7 +45,7 @@ final class ScaleBenchmark extends Benchmark {
     private List<Integer> edges = List.of(1, 2, 4, 8);
 
     @Option(names = "--neighborhoods", split = ",", description = "neighborhoods, step by step")
-    @Range(min = RouteCase.MAX_NEIGHBORHOODS, max = 100_000)
+    @Range(max = 100_000)
     private List<Integer> neighborhoods = List.of(100, 1_000, 10_000, 100_000);
 
     @Option(names = "--instances", description = "routers that join one after the other")
@@ -80,26 +80,22 @@ final class ScaleBenchmark extends Benchmark {
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         KafkaFixture.run("scale", kafkaOptions.running(), progress, kafka -> {
             int fixed = ScaleOut.PARTITIONS;
-            vary("partitions", partitions, n -> step("p" + n, n, 1, NEIGHBORHOODS), kafka, result)
+            vary("partitions", partitions, n -> workload(n, 1, NEIGHBORHOODS), kafka, result)
                     .forEach(cpu -> result.target(Target.atMost(FLAT, cpu)));
-            vary("edges", edges, n -> step("e" + n, fixed, n, NEIGHBORHOODS), kafka, result);
-            vary("neighborhoods", neighborhoods, n -> step("n" + n, fixed, 1, n), kafka, result);
+            vary("edges", edges, n -> workload(fixed, n, NEIGHBORHOODS), kafka, result);
+            vary("neighborhoods", neighborhoods, n -> workload(fixed, 1, n), kafka, result);
             try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "instances", fixed)) {
-                LargeIndex index =
-                        LargeIndex.write(fixture, seed, entities / ScaleOut.SIZE + 1, ScaleOut.SIZE, entities);
-                new ScaleOut(fixture, rate, seconds, progress).measure(index, instances, payload, result);
+
+                new ScaleOut(fixture, rate, seconds, progress)
+                        .measure(workload(fixed, 1, NEIGHBORHOODS), instances, result);
             }
         });
         result.note("edges: each publication goes to all of them");
     }
 
-    private Step step(String id, int partitionCount, int edgeCount, int neighborhoodCount) {
-        return new Step(
-                new RouteWorkload(seed, records, partitionCount, payload, entities, neighborhoodCount),
-                new RouteCase(id, id, edgeCount, 1, true));
+    private RouteWorkload workload(int partitionCount, int edgeCount, int neighborhoodCount) {
+        return new RouteWorkload(seed, records, partitionCount, payload, entities, neighborhoodCount, edgeCount);
     }
-
-    private record Step(RouteWorkload workload, RouteCase shape) {}
 
     /**
      * Measures the router at each size of one dimension, such as the number of partitions, and adds the figures.
@@ -107,14 +103,18 @@ final class ScaleBenchmark extends Benchmark {
      * @return for each size after the first, its CPU time per publication divided by that of the first size
      */
     private List<Measurement> vary(
-            String dimension, List<Integer> sizes, IntFunction<Step> steps, KafkaFixture kafka, Result.Builder result)
+            String dimension,
+            List<Integer> sizes,
+            IntFunction<RouteWorkload> workloads,
+            KafkaFixture kafka,
+            Result.Builder result)
             throws MeasurementException, InterruptedException, ExecutionException {
         List<RouteFixture> fixtures = new ArrayList<>();
         try {
             for (int size : sizes) {
                 progress.line(dimension + " " + size + ": writing");
-                Step step = steps.apply(size);
-                fixtures.add(RouteFixture.write(step.workload(), step.shape(), kafka));
+
+                fixtures.add(RouteFixture.write(dimension + size, workloads.apply(size), kafka));
             }
             List<List<RouteRound>> measured = takeTurns(dimension, sizes, fixtures);
             for (int i = 0; i < fixtures.size(); i++) {

@@ -29,11 +29,7 @@ final class ScaleOut {
 
     static final int PARTITIONS = 12;
 
-    /** The number of entities in each neighborhood. */
-    static final int SIZE = 10;
-
     private static final double EVEN = 1.1;
-    private static final int DISTINCT_PUBLICATIONS = 100_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 5;
 
@@ -51,27 +47,28 @@ final class ScaleOut {
         this.config = fixture.config("router");
     }
 
-    void measure(LargeIndex index, int instances, int payload, Result.Builder result)
+    void measure(RouteWorkload workload, int instances, Result.Builder result)
             throws MeasurementException, InterruptedException, ExecutionException {
 
-        List<Candidate> routers = new ArrayList<>();
+        workload.writeFilters(fixture.inputs());
+        List<MeasuredRouter> routers = new ArrayList<>();
         try (Admin admin = Admin.create(config.kafka().base("perf-admin"));
                 TopicReader reader = TopicReader.open(config.kafka().consumer("perf-pauses"))) {
-            FixedRateLoad load = fixture.inputs().sendAtRate(index.publications(DISTINCT_PUBLICATIONS, payload), rate);
+            FixedRateLoad load = fixture.inputs().sendAtRate(workload.publications(fixture.inputs()), rate);
             try (load) {
                 while (routers.size() < instances) {
-                    routers.add(RouterCandidate.start(config));
+                    routers.add(MeasuredRouter.start(config));
                     join(routers, load, admin, reader, result);
                 }
             }
             invariants(routers, load, result);
         } finally {
-            routers.forEach(Candidate::close);
+            routers.forEach(MeasuredRouter::close);
         }
     }
 
     private void join(
-            List<Candidate> routers, FixedRateLoad load, Admin admin, TopicReader reader, Result.Builder result)
+            List<MeasuredRouter> routers, FixedRateLoad load, Admin admin, TopicReader reader, Result.Builder result)
             throws MeasurementException, InterruptedException, ExecutionException {
         String step = "instances " + routers.size() + ":";
         PauseMonitor pauses =
@@ -98,8 +95,8 @@ final class ScaleOut {
         progress.line(String.format(Locale.ROOT, "%s shares %s", step, shares));
     }
 
-    private List<Double> shares(List<Candidate> routers, PauseMonitor pauses) {
-        List<Long> before = routers.stream().map(Candidate::processed).toList();
+    private List<Double> shares(List<MeasuredRouter> routers, PauseMonitor pauses) {
+        List<Long> before = routers.stream().map(MeasuredRouter::processed).toList();
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(seconds)) {
             pauses.poll();
@@ -131,7 +128,7 @@ final class ScaleOut {
                         .allMatch(partitions -> partitions >= 1 && partitions <= most);
     }
 
-    private void invariants(List<Candidate> routers, FixedRateLoad load, Result.Builder result)
+    private void invariants(List<MeasuredRouter> routers, FixedRateLoad load, Result.Builder result)
             throws InterruptedException {
         long begin = System.nanoTime();
         while (processed(routers) < load.acknowledged()) {
@@ -141,7 +138,7 @@ final class ScaleOut {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         // The routers are closed before the audit, because closing flushes their producers.
-        routers.forEach(Candidate::close);
+        routers.forEach(MeasuredRouter::close);
         routers.clear();
         RouteAudit audit = new RouteAudit(entity -> 1);
         fixture.audit(audit, 0);
@@ -153,8 +150,8 @@ final class ScaleOut {
                 .note("instances: " + audit.duplicates() + " duplicate deliveries, which edges discard");
     }
 
-    private static long processed(List<Candidate> routers) {
-        return routers.stream().mapToLong(Candidate::processed).sum();
+    private static long processed(List<MeasuredRouter> routers) {
+        return routers.stream().mapToLong(MeasuredRouter::processed).sum();
     }
 
     /**

@@ -2,34 +2,103 @@ package io.hereabouts.perf.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.perf.Benchmarks;
+import io.hereabouts.perf.chaos.Step.Kind;
+import io.hereabouts.perf.chaos.Step.Part;
+import io.hereabouts.perf.harness.Invariant;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.Report;
 import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.Scenario;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Runs the chaos test with each kind of process failing once. {@code -Plong} raises the sizes. */
 @Tag("chaos")
-@Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 60, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ChaosIT {
 
-    private static final List<Fault> FAULTS =
-            List.of(Fault.EDGE, Fault.ROUTER, Fault.RESOLVER, Fault.KAFKA, Fault.STALL, Fault.CUT);
+    private static final long SEED = Long.getLong("hereabouts.chaos.seed", 10);
+    private static final int RATE = Integer.getInteger("hereabouts.chaos.rate", 40);
+    private static final int DEVICES = Integer.getInteger("hereabouts.chaos.devices", 200);
+    private static final int MOVES = Integer.getInteger("hereabouts.chaos.moves", Schedule.MOVES_PER_KILL);
 
-    /**
-     * With seed 10, an edge, a router, a resolver and Kafka are each killed once. In addition, a router stalls for
-     * longer than its session timeout, and the clients of an edge are cut off.
-     */
+    /** One minute is enough to kill the active controller, and three minutes to kill every broker. */
+    private static final int BROKER_MINUTES = Integer.getInteger("hereabouts.chaos.broker-minutes", 1);
+
+    /** The schedule is written by hand, because a generated one reserves far more time than a recovery needs. */
     @Test
     void shouldAccountForEveryCopyWhateverDies() throws Exception {
-        Result result = ChaosRuns.runWithoutLoss(
-                "chaos --minutes 3",
-                "--faults=" + FAULTS.stream().map(Fault::toString).collect(Collectors.joining(",")));
+        List<Step> schedule =
+                new ArrayList<>(Schedule.ofMoves(SEED, MOVES, ChaosStack.EDGES, ChaosLoad.CLIENTS_PER_EDGE));
+        append(schedule, Fault.EDGE, new Part(Kind.EDGE, 1), 0);
+        append(schedule, Fault.ROUTER, new Part(Kind.ROUTER, 0), 0);
+        append(schedule, Fault.RESOLVER, new Part(Kind.RESOLVER, 0), 0);
+        append(schedule, Fault.KAFKA, new Part(Kind.KAFKA, 0), 0);
+        // The router stalls for longer than its session timeout.
+        append(schedule, Fault.STALL, new Part(Kind.ROUTER, 1), 8);
+        append(schedule, Fault.CUT, new Part(Kind.EDGE, 0), 2);
+        Result.Builder builder = Result.of(new Scenario("chaos", SEED, Map.of()));
 
-        assertThat(result.figures())
-                .filteredOn(figure -> figure.of().endsWith("recovery time"))
-                .as("each fault happened")
-                .hasSameSizeAs(FAULTS);
+        ChaosTest.run(
+                schedule, SEED, RATE, DEVICES, new ChaosStack.Layout(1, false, Map.of()), System.out::println, builder);
+
+        Result result = builder.build();
+        System.out.println(Report.text(result));
+        assertNothingLost(result);
+        assertThat(figures(result, ".*recovery time")).as("each fault happened").hasSize(8);
+        assertThat(result.invariants()).contains(new Invariant("moves with Session Present 1", MOVES, MOVES));
+        assertThat(figures(result, "move from a killed edge.*")).singleElement().satisfies(figure -> assertThat(
+                        figure.rounds())
+                .hasSize(MOVES / Schedule.MOVES_PER_KILL * ChaosLoad.CLIENTS_PER_EDGE));
+        assertThat(result.invariants())
+                .filteredOn(invariant -> invariant.of().matches("crowd: .*(delivered|Session Present 1)"))
+                .hasSize(3)
+                .allSatisfy(invariant -> assertThat(invariant.expected()).isGreaterThan(DEVICES / 5));
+    }
+
+    @Test
+    void shouldLoseNothingWhenOneOfThreeBrokersIsKilled() throws Exception {
+        Result result =
+                Benchmarks.run("chaos --brokers 3 --minutes " + BROKER_MINUTES + " --seed " + SEED + " --rate " + RATE);
+
+        assertNothingLost(result);
+        assertThat(result.invariants()).contains(new Invariant("warnings of topics check", 0, 0));
+        assertThat(result.notes()).anyMatch(note -> note.matches("killed kafka-., the active controller.*"));
+    }
+
+    private static void append(List<Step> schedule, Fault fault, Part part, int seconds) {
+        schedule.add(new Step(schedule.size() + 1, 0, fault, part, seconds, 0));
+    }
+
+    /** Asserts that each guarantee was exercised and held. */
+    private static void assertNothingLost(Result result) {
+        assertThat(result.notes())
+                .filteredOn(note -> note.startsWith("VIOLATION"))
+                .isEmpty();
+        assertThat(result.invariants())
+                .allSatisfy(invariant -> assertThat(invariant).matches(Invariant::holds));
+        assertThat(result.invariants())
+                .filteredOn(invariant -> invariant.of().endsWith("delivered + dropped"))
+                .hasSize(3)
+                .allSatisfy(invariant -> assertThat(invariant.expected()).isPositive());
+        assertThat(figures(result, "QoS [12], dropped.*"))
+                .as("nobody was too slow")
+                .isEmpty();
+        assertThat(figures(result, "QoS ., plain messages delivered|presence, .*"))
+                .hasSize(5)
+                .allSatisfy(
+                        figure -> assertThat(figure.median()).as(figure.of()).isPositive());
+    }
+
+    private static List<Measurement> figures(Result result, String nameRegex) {
+        return result.figures().stream()
+                .filter(figure -> figure.of().matches(nameRegex))
+                .toList();
     }
 }

@@ -2,7 +2,6 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.WorldSource;
-import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -18,14 +17,13 @@ import org.apache.kafka.clients.admin.Admin;
 /** A stack in this process, which a benchmark uses as if it were an external system. */
 final class RunningStack implements AutoCloseable {
 
-    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final StackSettings settings;
     private final EmbeddedStack stack;
 
     RunningStack(Path directory) throws Exception {
         this.settings = Settings.load(
                 Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
-        this.stack = EmbeddedStack.launch(settings, meters);
+        this.stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry());
     }
 
     /** Returns the command-line options that point a benchmark to this stack. */
@@ -35,15 +33,6 @@ final class RunningStack implements AutoCloseable {
 
     int mqttPort() {
         return stack.mqttPort();
-    }
-
-    KafkaConnection kafka() {
-        return stack.wiring().kafka();
-    }
-
-    /** Returns the number of deliveries that the router has written. */
-    double deliveries() {
-        return meters.get("hereabouts.router.deliveries").functionCounter().count();
     }
 
     /** Returns the ids of all entities in the world model. */
@@ -57,7 +46,7 @@ final class RunningStack implements AutoCloseable {
 
     /** Returns the names of all Kafka topics. */
     Set<String> topics() throws Exception {
-        try (Admin admin = Admin.create(kafka().base("topics"))) {
+        try (Admin admin = Admin.create(stack.wiring().kafka().base("topics"))) {
             return admin.listTopics().names().get();
         }
     }

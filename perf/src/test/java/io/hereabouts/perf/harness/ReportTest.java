@@ -1,7 +1,6 @@
 package io.hereabouts.perf.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -67,28 +66,8 @@ class ReportTest {
     }
 
     @Test
-    void shouldReadWhatItWrote() {
-        assertThat(Report.parse(Report.json(result(4, 1.49)))).isEqualTo(result(4, 1.49));
-        assertThatThrownBy(() -> Report.parse("{}")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> Report.parse("no JSON")).hasMessageContaining("no result of a measurement");
-    }
-
-    @Test
     void shouldNotCallATargetMetThatWasNotMeasured() {
         assertThat(new Target("x", "ms", 1.0, Double.NaN).met()).isFalse();
-        assertThat(new Target("x", "ms", null, Double.NaN).met()).isFalse();
-    }
-
-    @Test
-    void shouldReportATrackedFigureWithoutALimit() {
-        Result tracked = Result.of(new Scenario("smoke", 17, Map.of()))
-                .target(Target.tracked(CPU))
-                .build();
-
-        assertThat(tracked.meetsTargets()).isTrue();
-        assertThat(Report.text(tracked)).contains("tracked router CPU: 1.50 µs");
-        assertThat(Report.json(tracked)).doesNotContain("limit");
-        assertThat(Report.parse(Report.json(tracked)).targets()).isEqualTo(tracked.targets());
     }
 
     @Test

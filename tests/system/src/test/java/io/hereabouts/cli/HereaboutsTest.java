@@ -107,31 +107,8 @@ class HereaboutsTest {
                 "topics plan --edge a/b|--edge: edge id 'a/b' is not",
                 "topics plan --principal alice|--principal is 'alice', expected",
                 "topics check --config no-such-file|no-such-file: cannot be read",
-                "perf route throughput --records 1 --rounds 0|--records is 1, expected 100 to 100000000; --rounds is 0",
-                "perf e2e publish --qos 2|--qos is 2, expected 0 to 1",
-                "perf e2e publish --kafka 127.0.0.1:1|--kafka and --mqtt belong together",
-                "perf e2e publish --plain nowhere|'nowhere' is not an address such as localhost:1883",
-                "perf e2e subscribe --entities 0|--entities is 0, expected 1 to 1000",
-                "perf world resolve --entities 999,10000 --queries 0|expected 1000 to 2000000; --queries is 0",
-                "perf world resolve --entities many|--entities",
-                "perf world resolve --postgis mysql://h/d?password=x|--postgis is 'mysql://h/d', expected jdbc:postgresql://",
-                "perf world resolve --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
-                        + " jdbc:postgresql://",
-                "perf world resolve --data no-such-directory|--data no-such-directory: no such directory",
-                "perf papers mapping --entities 0 --neighborhoods 0|--entities is 0, expected 1 to 100000; --neighborhoods is"
-                        + " 0",
-                "perf papers mapping --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected"
-                        + " jdbc:postgresql://",
-                "perf route index --pairs 1 --fan-outs 0|--pairs is 1, expected 1000 to 100000000; --fan-outs is 0",
-                "perf papers synthetic nothing|experiment 'nothing', expected one of rate, subscriptions, size, add-size",
-                "perf papers synthetic --rounds 1 --most 1|--rounds is 1, expected 2 to 100; --most is 1, expected 100 to 1000000",
-                "perf papers berlin --data no-such-directory|--data no-such-directory: no such directory",
-                "perf smoke --against no-such-file|no-such-file: cannot be read",
-                "perf compare no-such-file|Missing required parameter: 'AFTER'",
                 "overlay certificates no/name|edge id 'no/name'",
                 "edge --set field.uplink=mqtt://a|need edge.mode=field",
-                "perf papers mobility --brokers 3|expected some of 2,4,8,16,32",
-                "perf compare no-such-file no-such-file|no-such-file: cannot be read",
             })
     void shouldAnswerWrongUseWithOneLineAndExitCode2(String args, String expected) {
         int code = run(args.isEmpty() ? new String[0] : args.split(" ", -1));
@@ -150,15 +127,6 @@ class HereaboutsTest {
         assertThat(err.toString().strip().lines()).singleElement().asString().contains("cannot connect to 127.0.0.1:1");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"world resolve", "papers mapping"})
-    void shouldSayThatThereIsNoDatabaseServerWithoutShowingAPassword(String command) {
-        assertThat(run(("perf " + command + " --postgis jdbc:postgresql://127.0.0.1:1/d?user=u&password=secret")
-                        .split(" ", -1)))
-                .isEqualTo(1);
-        assertThat(err.toString().lines()).last().asString().contains("cannot create a database on 127.0.0.1:1");
-        assertThat(err.toString()).doesNotContain("secret");
-    }
 
     @Test
     void shouldNotWaitForABrokerThatIsNotThere() {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -190,15 +189,6 @@ public final class ChildProcess implements AutoCloseable {
             signal("QUIT");
             exitsWithin(Duration.ofSeconds(2));
         }
-    }
-
-    /** Runs a full garbage collection in the child, using the JDK's {@code jcmd}. */
-    public void collectGarbage() {
-        Command.run(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                        String.valueOf(process.pid()),
-                        "GC.run"))
-                .requireSuccess();
     }
 
     public boolean isAlive() {

@@ -1,4 +1,0 @@
-@NullMarked
-package io.hereabouts.perf.world;
-
-import org.jspecify.annotations.NullMarked;
