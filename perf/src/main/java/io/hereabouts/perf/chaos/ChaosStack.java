@@ -1,6 +1,5 @@
 package io.hereabouts.perf.chaos;
 
-import io.hereabouts.cli.launcher.Component.Kind;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
@@ -124,16 +123,16 @@ final class ChaosStack implements AutoCloseable {
                 Files.writeString(directory.resolve("devices.yaml"), Fleet.devices(city))
                         .toString());
         progress.line("starting a resolver, " + ROUTERS + " routers and " + EDGES + " edges");
-        part(Step.Kind.RESOLVER, 0, Kind.RESOLVER, settings);
+        part(Step.Kind.RESOLVER, 0, settings);
         for (int r = 0; r < ROUTERS; r++) {
-            part(Step.Kind.ROUTER, r, Kind.ROUTER, settings);
+            part(Step.Kind.ROUTER, r, settings);
         }
         for (int e = 0; e < EDGES; e++) {
             int port = Ports.free();
             Map<String, String> own = new HashMap<>(settings);
             own.put("mqtt.port", String.valueOf(port));
             own.put("edge.id", "edge-" + e);
-            part(Step.Kind.EDGE, e, Kind.EDGE, own);
+            part(Step.Kind.EDGE, e, own);
             addresses.add(new MqttAddress(LOOPBACK, port));
         }
     }
@@ -151,12 +150,12 @@ final class ChaosStack implements AutoCloseable {
         }
     }
 
-    private void part(Step.Kind kind, int index, Kind component, Map<String, String> settings)
+    private void part(Step.Kind kind, int index, Map<String, String> settings)
             throws MeasurementException, InterruptedException {
         Part part = new Part(kind, index);
         Map<String, String> own = new HashMap<>(settings);
         own.put("data", data(part.toString()).toString());
-        processes.put(part, Processes.part(component, own));
+        processes.put(part, Processes.command(kind.toString(), own));
         started.push(() -> process(part).kill());
     }
 

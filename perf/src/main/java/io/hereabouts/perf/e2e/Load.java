@@ -171,6 +171,7 @@ final class Load implements AutoCloseable {
      * their subscriber should not have received.
      */
     private final LongAdder foreign = new LongAdder();
+
     private final LongAdder received = new LongAdder();
     private final Random random;
     private int rounds;

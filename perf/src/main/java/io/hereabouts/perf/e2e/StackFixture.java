@@ -182,19 +182,16 @@ final class StackFixture implements AutoCloseable {
         }
     }
 
-    /** Starts an additional edge of the stack, and returns its MQTT address. */
-    MqttAddress secondEdge(String id) throws MeasurementException, InterruptedException {
-        return address(startEdge(id));
-    }
-
     /**
-     * Starts an additional edge of the stack, and returns its process so that the caller can stop, kill or sample it.
+     * Starts an additional edge of the stack. The caller may stop, kill or sample its process.
      */
     ChildProcess startEdge(String id) throws MeasurementException, InterruptedException {
         progress.line("starting a second edge");
         Map<String, String> own = new HashMap<>(settings);
-        own.putAll(Map.of("data", directory.path().resolve(id).toString(), "mqtt.host", LOOPBACK, "mqtt.port", "0"));
-        return keep(Processes.edge(id, own, isExternal));
+        own.put("edge.id", id);
+        own.put("data", directory.path().resolve(id).toString());
+        own.putAll(Map.of("mqtt.host", LOOPBACK, "mqtt.port", "0", "http.port", "0"));
+        return keep(Processes.edge(own, isExternal));
     }
 
     static MqttAddress address(ChildProcess edge) throws InterruptedException {

@@ -93,7 +93,7 @@ final class SubscribeBenchmark extends Benchmark {
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         try (StackFixture fixture = StackFixture.open(stack, progress)) {
-            MqttAddress second = fixture.secondEdge(prefix.replace('/', '-'));
+            MqttAddress second = StackFixture.address(fixture.startEdge(prefix.replace('/', '-')));
             progress.line("adding " + entities + " entities, ids " + prefix + "/…");
             try (TinyWorld world = TinyWorld.add(fixture, prefix, entities)) {
                 connect(fixture.edge(), second);

@@ -1,30 +1,124 @@
 package io.hereabouts.perf.harness;
 
+import io.hereabouts.bridge.hivemq.EmbeddedBroker;
+import io.hereabouts.cli.Hereabouts;
+import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.testkit.process.ParentProcess;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * The main class of the child JVMs that benchmarks start. It runs one {@link Component} until the parent process stops
- * it or dies, and reports its {@link ProcessUsage} whenever the parent asks.
+ * The main class of the child JVMs that {@link Processes} starts. It runs until the parent process stops it or dies,
+ * and reports its {@link ProcessUsage} whenever the parent asks.
+ *
+ * <p>The arguments are a {@code hereabouts} command, such as {@code edge --set=mqtt.port=0}. The servers that have no
+ * such command are named by the constants of this class.
  */
 public final class ChildMain {
 
+    /** A Kafka broker. The further arguments are its directory, its port (0 for any), and its settings. */
+    static final String KAFKA = "kafka";
+
+    /** HiveMQ CE without Hereabouts. The further argument is its port. */
+    static final String PLAIN = "plain";
+
+    /**
+     * The stack of {@code hereabouts up} without the console, and with a tracker only if {@code tracker.file} is set,
+     * so that a benchmark can tell what the tracker costs. The further arguments are its settings.
+     */
+    static final String STACK = "stack";
+
+    /** The ports in the line that a command prints when it is ready, by the names of their endpoints. */
+    private static final Map<String, Pattern> PORTS =
+            Map.of("mqtt", Pattern.compile("MQTT on \\S+:(\\d+)"), "http", Pattern.compile("health on \\S+:(\\d+)"));
+
     private ChildMain() {}
 
-    public static void main(String[] args) throws Exception {
-        Component.Running running;
+    public static void main(String[] args) {
+        new Thread(ChildMain::serveParent, "parent").start();
+        List<String> arguments = List.of(args).subList(1, args.length);
         try {
-            running = Component.valueOf(args[0]).start(List.of(args).subList(1, args.length));
+            switch (args[0]) {
+                case KAFKA -> kafka(arguments);
+                case PLAIN -> plain(Integer.parseInt(arguments.get(0)));
+                case STACK -> stack(ParentProcess.parseSettings(arguments));
+                default ->
+                    System.exit(Hereabouts.commandLine().setOut(new ReadyLine()).execute(args));
+            }
         } catch (Exception e) {
             ParentProcess.reportFailure(e.getMessage() == null ? e.toString() : e.getMessage());
             System.exit(1);
-            return;
         }
-        ParentProcess.reportReady(running.endpoints());
-        while (ParentProcess.awaitLine()) {
-            ParentProcess.reply(ProcessUsage.ofThisProcess());
+    }
+
+    /** Answers the parent until it stops this process, and then runs the shutdown hooks, as SIGTERM would. */
+    private static void serveParent() {
+        try {
+            while (ParentProcess.awaitLine()) {
+                ParentProcess.reply(ProcessUsage.ofThisProcess());
+            }
+        } catch (IOException e) {
+            // The parent has died.
         }
-        running.part().close();
         System.exit(0);
+    }
+
+    private static void kafka(List<String> arguments) throws Exception {
+        EmbeddedKafka kafka = EmbeddedKafka.launch(
+                Path.of(arguments.get(0)),
+                Integer.parseInt(arguments.get(1)),
+                settings -> settings.putAll(ParentProcess.parseSettings(arguments.subList(2, arguments.size()))));
+        ready(Map.of("kafka", kafka.bootstrapServers()), kafka::close);
+    }
+
+    private static void plain(int port) throws InterruptedException {
+        EmbeddedBroker broker = EmbeddedBroker.plain("127.0.0.1", port);
+        ready(Map.of("mqtt", port), broker::close);
+    }
+
+    private static void stack(Map<String, String> given) throws Exception {
+        StackSettings settings = Settings.load(Optional.empty(), given, Map.of());
+        EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry());
+        if (settings.tracker().file().isPresent()) {
+            stack.startTracker(new SimpleMeterRegistry());
+        }
+        ready(Map.of("kafka", stack.kafkaServers(), "mqtt", stack.mqttPort()), stack::close);
+    }
+
+    private static void ready(Map<String, ?> endpoints, Runnable close) {
+        Runtime.getRuntime().addShutdownHook(new Thread(close, "shutdown"));
+        ParentProcess.reportReady(endpoints);
+    }
+
+    /** The standard output of a command. Its only line says that the command is ready, and on which ports. */
+    private static final class ReadyLine extends PrintWriter {
+
+        ReadyLine() {
+            super(Writer.nullWriter());
+        }
+
+        @Override
+        public void println(String line) {
+            Map<String, String> endpoints = new HashMap<>();
+            PORTS.forEach((name, pattern) -> {
+                Matcher port = pattern.matcher(line);
+                if (port.find()) {
+                    endpoints.put(name, port.group(1));
+                }
+            });
+            ParentProcess.reportReady(endpoints);
+        }
     }
 }

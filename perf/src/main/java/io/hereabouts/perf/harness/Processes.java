@@ -1,13 +1,11 @@
 package io.hereabouts.perf.harness;
 
-import io.hereabouts.cli.launcher.Component.Kind;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -29,7 +27,7 @@ public final class Processes {
 
     /** Starts a Kafka broker for a benchmark, on any free port. */
     public static ChildProcess kafka(Path directory) throws MeasurementException, InterruptedException {
-        return startIsolated(measured(Component.KAFKA).arguments(directory, 0));
+        return startIsolated(measured(ChildMain.KAFKA).arguments(directory, 0));
     }
 
     /**
@@ -37,7 +35,7 @@ public final class Processes {
      * a node of a cluster is not ready until the other nodes run. Use {@link #awaitReady(ChildProcess)} to wait.
      */
     public static ChildProcess startKafka(Path directory, int port, Map<String, String> settings) {
-        return small(Component.KAFKA)
+        return small(ChildMain.KAFKA)
                 .arguments(directory, port)
                 .settings(settings)
                 .start();
@@ -48,12 +46,10 @@ public final class Processes {
         awaitReady(() -> started);
     }
 
-    /**
-     * Starts a router, a resolver or an edge with a small heap, in the same way as the {@code hereabouts} command does.
-     */
-    public static ChildProcess part(Kind kind, Map<String, String> settings)
+    /** Runs the command {@code hereabouts router}, {@code resolver} or {@code edge} with a small heap. */
+    public static ChildProcess command(String name, Map<String, String> settings)
             throws MeasurementException, InterruptedException {
-        return startIsolated(small(Component.PART).arguments(kind.name()).settings(settings));
+        return startIsolated(small(name).arguments(setOptions(settings)));
     }
 
     /**
@@ -61,22 +57,22 @@ public final class Processes {
      * data in memory.
      */
     public static ChildProcess plainBroker(int port) throws MeasurementException, InterruptedException {
-        return startIsolated(measured(Component.PLAIN).arguments(port));
+        return startIsolated(measured(ChildMain.PLAIN).arguments(port));
     }
 
     /** Starts a whole stack in one JVM: Kafka, a resolver, a router and an edge. */
     public static ChildProcess stack(Map<String, String> settings) throws MeasurementException, InterruptedException {
-        return startIsolated(measured(Component.STACK).settings(settings));
+        return startIsolated(measured(ChildMain.STACK).settings(settings));
     }
 
     /**
-     * Starts an additional edge for an existing stack.
+     * Runs the command {@code hereabouts edge} for a benchmark.
      *
      * @param environment true if the edge also takes settings from {@code HEREABOUTS_} environment variables
      */
-    public static ChildProcess edge(String id, Map<String, String> settings, boolean environment)
+    public static ChildProcess edge(Map<String, String> settings, boolean environment)
             throws MeasurementException, InterruptedException {
-        Jvm jvm = measured(Component.EDGE).arguments(id).settings(settings);
+        Jvm jvm = measured("edge").arguments(setOptions(settings));
         return environment ? awaitReady(jvm::start) : startIsolated(jvm);
     }
 
@@ -96,25 +92,29 @@ public final class Processes {
      * Configures a JVM whose performance is measured. It gets the garbage collector and compiler options of this JVM.
      * Its heap is 2 GB, unless this JVM has a larger {@code -Xmx} in whole gigabytes.
      */
-    private static Jvm measured(Component component) {
+    private static Jvm measured(String name) {
         List<String> tuning = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.matches("-Xmx([2-9]|\\d{2,})g|-XX:(\\+Use\\w+GC|.*(Compiler|Inline).*)"))
                 .toList();
-        return jvm(component).options(MEASURED_OPTIONS).options(tuning).options(inheritedOptions());
+        return jvm(name).options(MEASURED_OPTIONS).options(tuning).options(inheritedOptions());
     }
 
-    private static Jvm small(Component component) {
+    private static Jvm small(String name) {
         // By default, a full collection leaves some garbage in place, which would count as heap in use.
-        return jvm(component)
+        return jvm(name)
                 .small(SMALL_HEAP_MEGABYTES)
                 .options(List.of("-XX:MarkSweepDeadRatio=0"))
                 .options(inheritedOptions());
     }
 
-    private static Jvm jvm(Component component) {
-        return Jvm.of(component.name().toLowerCase(Locale.ROOT), ChildMain.class)
-                .arguments(component.name())
-                .quiet();
+    private static Jvm jvm(String name) {
+        return Jvm.of(name, ChildMain.class).arguments(name).quiet();
+    }
+
+    private static Object[] setOptions(Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .map(setting -> "--set=" + setting.getKey() + "=" + setting.getValue())
+                .toArray();
     }
 
     /**

@@ -127,7 +127,6 @@ class HereaboutsTest {
         assertThat(err.toString().strip().lines()).singleElement().asString().contains("cannot connect to 127.0.0.1:1");
     }
 
-
     @Test
     void shouldNotWaitForABrokerThatIsNotThere() {
         assertThat(run("sub", "-p", "1", "-t", "a")).isEqualTo(1);
