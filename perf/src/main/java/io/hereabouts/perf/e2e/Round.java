@@ -64,7 +64,8 @@ final class Round {
     }
 
     /**
-     * Waits until every publication has been answered and every copy has arrived. Gives up after a minute without progress.
+     * Waits until every publication has been answered and every copy has arrived. Gives up after a minute without
+     * progress.
      */
     void await() throws InterruptedException {
         long arrived = -1;

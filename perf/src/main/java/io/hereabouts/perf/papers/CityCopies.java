@@ -11,8 +11,8 @@ import org.locationtech.jts.geom.util.AffineTransformation;
 final class CityCopies {
 
     /**
-     * The distances between neighboring cities in degrees, which exceed the extent of a city. They are powers of two, so
-     * that shifting a city rounds no coordinate, and geometries that touched exactly still do.
+     * The distances between neighboring cities in degrees, which exceed the extent of a city. They are powers of two,
+     * so that shifting a city rounds no coordinate, and geometries that touched exactly still do.
      */
     private static final double EAST = 1.0 / 8;
 

@@ -21,9 +21,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * Kafka topics that are filled once with the filters and publications of one {@link RouteWorkload}, and then read in every
- * round. Each round runs a router in a new consumer group, which reads all publications from
- * the beginning. A {@link RouteAudit} checks the output. Not thread-safe.
+ * Kafka topics that are filled once with the filters and publications of one {@link RouteWorkload}, and then read in
+ * every round. Each round runs a router in a new consumer group, which reads all publications from the beginning. A
+ * {@link RouteAudit} checks the output. Not thread-safe.
  */
 final class RouteFixture implements AutoCloseable {
 
