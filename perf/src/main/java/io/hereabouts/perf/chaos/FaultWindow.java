@@ -184,7 +184,6 @@ final class FaultWindow {
         return begin;
     }
 
-    /** Returns the seconds since this window was opened. */
     double seconds() {
         return (System.nanoTime() - begin) / 1e9;
     }

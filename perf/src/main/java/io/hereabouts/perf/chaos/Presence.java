@@ -37,7 +37,6 @@ final class Presence implements AutoCloseable {
     static final String OFFLINE = "offline";
     private static final long POLL_MILLIS = 500;
 
-    /** A device whose presence is verified. */
     interface Device {
         String id();
 

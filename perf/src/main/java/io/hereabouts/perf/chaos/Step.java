@@ -22,7 +22,6 @@ record Step(int number, int at, Fault fault, Part part, int seconds, int moves) 
         }
     }
 
-    /** The role of a process in the stack. */
     enum Kind {
         EDGE,
         ROUTER,

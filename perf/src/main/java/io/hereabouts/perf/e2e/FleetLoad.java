@@ -30,7 +30,6 @@ import java.util.stream.Stream;
  */
 final class FleetLoad implements AutoCloseable {
 
-    /** The kind of messages that the subscriber subscribes to. */
     enum Mode {
         /** Enter and exit events that the edge detects, through one subscription with {@code detect} for each site. */
         DETECT,

@@ -44,7 +44,6 @@ final class Load implements AutoCloseable {
     private static final int WRITE_BYTES = 1 << 16;
     private static final int BATCH_BYTES = 1 << 14;
 
-    /** The number of subscribers that connect and subscribe at the same time. */
     private static final int CONCURRENT_CONNECTS = 16;
 
     private static final long MAX_MESSAGES_PER_WRITE = 16;

@@ -79,7 +79,6 @@ final class LoadClient {
         return connack;
     }
 
-    /** Returns the Session Present flag of the CONNACK. */
     boolean isSessionPresent() {
         return sessionPresent;
     }

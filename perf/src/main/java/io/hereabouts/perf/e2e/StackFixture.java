@@ -145,7 +145,6 @@ final class StackFixture implements AutoCloseable {
         }
     }
 
-    /** Returns the MQTT address of the edge that is measured. */
     MqttAddress edge() {
         return edge;
     }

@@ -27,7 +27,6 @@ final class StackOptions implements Benchmark.Options {
             description = "a setting of the stack")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    /** Returns the options for starting a new stack with these settings. */
     static StackOptions of(Map<String, String> settings) {
         StackOptions options = new StackOptions();
         options.settings.putAll(settings);

@@ -57,7 +57,6 @@ final class TinyWorld implements AutoCloseable {
                 TemporaryEntities.add(fixture, prefix, entities(prefix, ids), withEveryEntity(prefix, ids)));
     }
 
-    /** Returns the location of the detector with this number. */
     static Location location(int detector) {
         return new Location(detector * STEP, 0);
     }

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
  */
 public record Environment(String cpu, int cores, String jdk, String os, double load, String date, String commit) {
 
-    /** Returns the current environment of this process. */
     public static Environment here() {
         return new Environment(
                 cpuModel(),

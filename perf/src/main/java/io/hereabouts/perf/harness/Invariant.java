@@ -8,7 +8,6 @@ package io.hereabouts.perf.harness;
  */
 public record Invariant(String of, long expected, long actual) {
 
-    /** Returns whether the actual count equals the expected count. */
     public boolean holds() {
         return expected == actual;
     }

@@ -21,7 +21,6 @@ public record Measurement(String of, String unit, List<Double> rounds) {
         rounds = List.copyOf(rounds);
     }
 
-    /** Returns a figure that was measured only once. */
     public static Measurement single(String of, String unit, double value) {
         return new Measurement(of, unit, List.of(value));
     }

@@ -41,7 +41,6 @@ public final class Processes {
                 .start();
     }
 
-    /** Waits until a process that is already started reports that it is ready. */
     public static void awaitReady(ChildProcess started) throws MeasurementException, InterruptedException {
         awaitReady(() -> started);
     }

@@ -18,7 +18,6 @@ public final class TempDirectory implements AutoCloseable {
         this.path = path;
     }
 
-    /** Creates a new, empty directory in the system's temporary directory. */
     public static TempDirectory create() throws MeasurementException {
         try {
             return new TempDirectory(Files.createTempDirectory("hereabouts-perf-"));

@@ -41,7 +41,6 @@ record MappingCase(int neighborhoods, int entities, int fanOut) {
         return NeighborhoodId.ofCanonical("perf " + n);
     }
 
-    /** Returns the entities of the neighborhood with number {@code n}. */
     List<EntityId> entitiesOf(int n) {
         List<EntityId> of = new ArrayList<>(entities);
         for (int i = 0; i < entities; i++) {

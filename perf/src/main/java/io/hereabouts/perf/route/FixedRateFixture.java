@@ -98,7 +98,6 @@ final class FixedRateFixture implements AutoCloseable {
         return new FixedRateFixture(kafka, topics);
     }
 
-    /** Returns the Kafka partition to which the router writes the edge's deliveries. */
     TopicPartition deliveries() {
         return deliveries;
     }

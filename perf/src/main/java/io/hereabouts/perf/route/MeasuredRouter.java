@@ -29,7 +29,6 @@ final class MeasuredRouter implements AutoCloseable {
                 registry.get("hereabouts.router.publications").functionCounter());
     }
 
-    /** Returns the number of publications that the router has processed so far. */
     long processed() {
         return (long) publications.count();
     }

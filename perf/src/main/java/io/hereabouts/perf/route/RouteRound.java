@@ -46,12 +46,10 @@ record RouteRound(double cpuMicros, double recordsPerSecond) {
         return new RouteRound(cpu / 1e3 / measured, measured * 1e9 / nanos);
     }
 
-    /** Returns the figure of the CPU time per record, with one value for each round. */
     static Measurement cpu(String of, List<RouteRound> rounds) {
         return Measurement.each(of + " CPU per record", "µs", rounds, RouteRound::cpuMicros);
     }
 
-    /** Returns the figure of the records per second, with one value for each round. */
     static Measurement rate(String of, List<RouteRound> rounds) {
         return Measurement.each(of + " rate", "records/s", rounds, RouteRound::recordsPerSecond);
     }

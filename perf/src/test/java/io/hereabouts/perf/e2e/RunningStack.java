@@ -35,7 +35,6 @@ final class RunningStack implements AutoCloseable {
         return stack.mqttPort();
     }
 
-    /** Returns the ids of all entities in the world model. */
     List<String> entities() throws Exception {
         List<String> ids = new ArrayList<>();
         try (WorldSource world = WorldSource.open(settings, stack.wiring(), Duration.ofSeconds(30))) {
@@ -44,7 +43,6 @@ final class RunningStack implements AutoCloseable {
         return ids;
     }
 
-    /** Returns the names of all Kafka topics. */
     Set<String> topics() throws Exception {
         try (Admin admin = Admin.create(stack.wiring().kafka().base("topics"))) {
             return admin.listTopics().names().get();

@@ -20,14 +20,12 @@ import java.util.function.IntUnaryOperator;
  */
 public record CityClients(SeededCity city, int count, IntUnaryOperator qos, Weight weight) {
 
-    /** The maximum number of clients. */
     public static final int MAX_COUNT = 100;
 
     private static final List<String> KINDS = List.of("speed", "count", "occupancy", "alarm");
     private static final int NEIGHBORHOODS_EACH = 4;
     private static final String PREFIX = "client-";
 
-    /** The size of the workload's fan-out. */
     public enum Weight {
         /**
          * Four neighborhoods for each client, and two plain subscriptions. With ten clients, a publication is delivered

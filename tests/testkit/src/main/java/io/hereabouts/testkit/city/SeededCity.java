@@ -28,7 +28,6 @@ import java.util.List;
  */
 public record SeededCity(long seed, int size, List<PhysicalEntity> entities) {
 
-    /** The seed that most tests use. */
     public static final long DEFAULT_SEED = 17;
 
     /** The size that most tests use: 36 zones and several hundred other entities. */

@@ -65,7 +65,6 @@ public final class DeliveryAccounting implements Guarantee {
         countedDrops.computeIfAbsent(reason, r -> new long[3])[qos] += count;
     }
 
-    /** Returns the current totals for one QoS. */
     public synchronized Totals totals(int qos) {
         Map<String, Long> drops = new TreeMap<>();
         countedDrops.forEach((reason, counts) -> {

@@ -30,7 +30,6 @@ public interface Guarantee {
     /** Records that the publisher has received a failure reason code, so the publication must not be delivered. */
     default void refused(String publication) {}
 
-    /** Records that a client has received a message. */
     default void delivered(Delivered delivery) {}
 
     /** Records that the system has reported dropping a client's copy of a publication. */

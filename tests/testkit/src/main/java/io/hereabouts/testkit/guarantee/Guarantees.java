@@ -14,7 +14,6 @@ import java.util.function.Function;
  */
 public final class Guarantees {
 
-    /** Maximum number of lines shown for each violated guarantee. */
     private static final int SHOWN = 20;
 
     private final Function<Published, List<Expected>> expectations;
@@ -49,7 +48,6 @@ public final class Guarantees {
         guarantees.forEach(g -> g.refused(publication));
     }
 
-    /** Records that a client has received a message. */
     public void delivered(Delivered delivery) {
         guarantees.forEach(g -> g.delivered(delivery));
     }

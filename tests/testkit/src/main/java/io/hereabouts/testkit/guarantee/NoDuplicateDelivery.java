@@ -38,7 +38,6 @@ public final class NoDuplicateDelivery implements Guarantee {
         times.merge(new DeliveryKey(delivery.publication(), delivery.client()), 1, Integer::sum);
     }
 
-    /** Returns the number of duplicates so far. */
     public synchronized long count() {
         return times.values().stream().mapToLong(n -> n - 1).sum();
     }

@@ -73,7 +73,6 @@ public final class PublishLoop implements AutoCloseable {
         sampled = now;
     }
 
-    /** Returns the number of publications sent so far. */
     public int sent() {
         return sent.get();
     }

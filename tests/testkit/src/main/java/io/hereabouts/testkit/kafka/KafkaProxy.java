@@ -64,7 +64,6 @@ public final class KafkaProxy implements AutoCloseable {
         return HOST + ":" + server.getLocalPort();
     }
 
-    /** Returns whether the request is a Produce request, according to its API key. */
     public static boolean isProduce(byte[] request) {
         return ByteBuffer.wrap(request).getShort() == ApiKeys.PRODUCE.id;
     }
@@ -140,7 +139,6 @@ public final class KafkaProxy implements AutoCloseable {
             return withProxyPort(read(upstream));
         }
 
-        /** Sends a response to the client. */
         public void respond(byte[] response) throws IOException {
             write(client, response);
         }

@@ -19,7 +19,6 @@ public record Ack(int code, String reason) {
     /** The outcome with reason code 0x00 (Success). */
     public static final Ack SUCCESS = new Ack(0, "");
 
-    /** Returns the outcome of a SUBSCRIBE that was granted this QoS. */
     public static Ack granted(int qos) {
         return new Ack(qos, "");
     }

@@ -29,7 +29,6 @@ public final class MqttPackets {
                 .build();
     }
 
-    /** Returns a SUBSCRIBE with one topic filter. */
     public static Mqtt5Subscribe subscription(String topicFilter, MqttQos qos, String... userProperties) {
         return Mqtt5Subscribe.builder()
                 .topicFilter(topicFilter)
@@ -46,7 +45,6 @@ public final class MqttPackets {
         return Mqtt5UserProperties.of(all);
     }
 
-    /** Returns the QoS for the number 0, 1 or 2. */
     public static MqttQos qos(int code) {
         return Objects.requireNonNull(MqttQos.fromCode(code), () -> "QoS is " + code + ", expected 0, 1 or 2");
     }

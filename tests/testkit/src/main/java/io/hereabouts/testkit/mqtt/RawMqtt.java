@@ -247,7 +247,6 @@ public final class RawMqtt implements Closeable {
         return receivePublish(QOS_1);
     }
 
-    /** Sends a PUBACK. */
     public void acknowledge(byte[] packetId) throws IOException {
         send(0x40, packetId);
     }
@@ -286,7 +285,6 @@ public final class RawMqtt implements Closeable {
         return Arrays.copyOf(in.readNBytes(length(in)), 2);
     }
 
-    /** Sends a PUBCOMP. */
     public void complete(byte[] packetId) throws IOException {
         send(PUBCOMP, packetId);
     }

@@ -41,7 +41,6 @@ public record Subscribed(
         }
     }
 
-    /** Returns a plain subscription, which has only a topic filter. */
     public static Subscribed plain(String client, String topicFilter, int qos) {
         return new Subscribed(client, topicFilter, "", null, false, qos);
     }

@@ -26,7 +26,6 @@ import java.util.function.Consumer;
  */
 public final class ChildProcess implements AutoCloseable {
 
-    /** The exit code of a JVM that has exited because of SIGTERM. */
     public static final int SIGTERM_EXIT_CODE = 143;
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);

@@ -32,7 +32,6 @@ public final class Command {
         }
     }
 
-    /** Runs a command with the environment of this JVM; see {@link #run(List, Map)}. */
     public static Result run(List<String> command) {
         return run(command, Map.of());
     }

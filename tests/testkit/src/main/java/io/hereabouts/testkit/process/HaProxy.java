@@ -124,7 +124,6 @@ public final class HaProxy implements AutoCloseable {
                 List.of(program(), "-c", "-dW", "-f", config.toAbsolutePath().toString()));
     }
 
-    /** Returns the port to which clients connect. */
     public int port() {
         return port;
     }

@@ -52,7 +52,6 @@ public final class Jvm {
                 "-Xmx" + heapMegabytes + "m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m"));
     }
 
-    /** Appends JVM options, such as {@code -Xmx1g}. */
     public Jvm options(Collection<String> more) {
         options.addAll(more);
         return this;
