@@ -1,33 +1,26 @@
 package io.hereabouts.cli.launcher;
 
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorConfig;
-import io.hereabouts.console.Console;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.field.FieldConfig;
 import io.hereabouts.field.FieldEdge;
-import io.hereabouts.resolver.Resolver;
-import io.hereabouts.router.Routers;
-import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.kafka.TopicWait;
 import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.OutageLog;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.registry.SchemaRegistry;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
-import io.hereabouts.tracker.Tracker;
 import io.hereabouts.world.WorldUnavailableException;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -201,26 +194,35 @@ public final class Component implements AutoCloseable {
     }
 
     private void startOnKafka(Kind kind, Wiring wiring) throws Exception {
-        awaitKafka(wiring);
+        Services services = awaitKafka(wiring);
+        MeterRegistry metrics = endpoint.metrics();
         switch (kind) {
-            case ROUTER -> router(wiring);
-            case RESOLVER -> resolver(wiring);
-            case TRACKER -> tracker(wiring);
-            case EDGE -> edge(wiring);
-            case CONSOLE -> console(wiring);
+            case ROUTER -> services.router(metrics).awaitRunning(startTimeout());
+            case RESOLVER -> Services.awaitReady(services.resolver(world(services), metrics), startTimeout());
+            case TRACKER -> services.tracker(world(services), metrics, Duration.ZERO, waits);
+            case CONSOLE ->
+                consoleUrl = Optional.of(
+                        services.console(world(services), Map.of(), metrics).url());
+            case EDGE -> {
+                Edge edge = services.edge(metrics);
+                edge.serve(endpoint);
+                mqttPorts = edge.ports();
+                var unused = edge.end().thenAccept(end::complete);
+            }
         }
+        dependencies.addAll(services.dependencies());
     }
 
-    private void awaitKafka(Wiring wiring) throws InterruptedException, TimeoutException {
+    private Services awaitKafka(Wiring wiring) throws InterruptedException, TimeoutException {
         TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
-        KafkaPing kafka = started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"));
-        dependencies.add(kafka.dependency());
-        SchemaRegistry.serve(endpoint, wiring.topics(), kafka);
+        Services services = new Services(wiring, health, started);
+        services.serveSchemaRegistry(endpoint);
         health.starting(name, "is starting");
+        return services;
     }
 
     private void connector(ConnectorConfig config, Wiring wiring) throws Exception {
-        awaitKafka(wiring);
+        dependencies.addAll(awaitKafka(wiring).dependencies());
         Connector connector = started.add(config.launch(settings, endpoint.metrics()));
         health.watch(name, connector);
         List<String> reasons = Readiness.await(connector, startTimeout(), waits);
@@ -245,62 +247,15 @@ public final class Component implements AutoCloseable {
         var unused = edge.end().thenAccept(end::complete);
     }
 
-    private void router(Wiring wiring) throws Exception {
-        Routers router = started.add(Routers.launch(wiring.router(), endpoint.metrics()));
-        health.watch(name, router);
-        router.awaitRunning(startTimeout());
-    }
-
-    private WorldSource watchedWorld(Wiring wiring) throws Exception {
-        WorldSource world = started.add(world(wiring));
-        health.watch(WorldSource.NAME, world);
-        dependencies.addAll(world.dependencies());
-        return world;
-    }
-
-    private void console(Wiring wiring) throws Exception {
-        Console console = started.add(watchedWorld(wiring).launchConsole(wiring, Map.of(), endpoint.metrics()));
-        health.watch(name, console);
-        consoleUrl = Optional.of(console.url());
-    }
-
-    private void resolver(Wiring wiring) throws Exception {
-        WorldSource world = watchedWorld(wiring);
-        Resolver resolver = started.add(world.launchResolver(wiring.resolver(), endpoint.metrics()));
-        health.watch(name, resolver);
-        if (!resolver.awaitReady(startTimeout())) {
-            throw new IllegalStateException(resolver.dead()
-                    .orElse("its consumer group assigned it no partitions within "
-                            + startTimeout().toSeconds() + " s"));
-        }
-    }
-
-    private void tracker(Wiring wiring) throws Exception {
-        started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
-        Tracker tracker = started.add(
-                Tracker.launch(wiring.tracker(), watchedWorld(wiring).world(), endpoint.metrics()));
-        health.watch(name, tracker);
-        // There is no timeout, because restoring a large state can take very long and a restart would only repeat it.
-        var unused = Readiness.await(tracker, ChronoUnit.FOREVER.getDuration(), waits);
-    }
-
-    private void edge(Wiring wiring) throws Exception {
-        Edge edge = started.add(Edge.launch(wiring.edge(EdgeConfig.id(settings, settings.data())), endpoint.metrics()));
-        health.watch(name, edge);
-        edge.serve(endpoint);
-        mqttPorts = edge.ports();
-        var unused = edge.end().thenAccept(end::complete);
-    }
-
     /**
      * Opens the world model. Retries until the start timeout, because the database may start later than this process.
      */
-    private WorldSource world(Wiring wiring) throws WorldUnavailableException, InterruptedException {
+    private WorldSource world(Services services) throws WorldUnavailableException, InterruptedException {
         long deadline = System.nanoTime() + startTimeout().toNanos();
         String last = "";
         while (true) {
             try {
-                return WorldSource.open(settings, wiring, endpoint.metrics(), startTimeout());
+                return services.world(startTimeout(), endpoint.metrics());
             } catch (WorldUnavailableException e) {
                 if (System.nanoTime() - deadline > 0) {
                     throw e;

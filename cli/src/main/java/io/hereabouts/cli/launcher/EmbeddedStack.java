@@ -1,15 +1,12 @@
 package io.hereabouts.cli.launcher;
 
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.console.Console;
 import io.hereabouts.field.FieldConfig;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.router.Routers;
-import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.OutageLog;
 import io.hereabouts.runtime.ops.ProcessHealth;
@@ -23,8 +20,6 @@ import io.hereabouts.tracker.Tracker;
 import io.hereabouts.world.WorldUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -54,7 +49,7 @@ public final class EmbeddedStack implements AutoCloseable {
     private final Wiring wiring;
     private final WorldSource world;
     private final Edge edge;
-    private final KafkaPing ping;
+    private final Services services;
     private final ProcessHealth health;
     private final Consumer<String> progress;
 
@@ -85,27 +80,22 @@ public final class EmbeddedStack implements AutoCloseable {
                 step("import", () -> write(entities, settings));
             }
             progress.accept("loading the world model");
-            this.world =
-                    started.add(step("world model", () -> WorldSource.open(settings, wiring, metrics, START_TIMEOUT)));
-            health.watch(WorldSource.NAME, world);
+            this.services = new Services(wiring, health, started);
+            this.world = step("world model", () -> services.world(START_TIMEOUT, metrics));
             progress.accept("starting the resolver and the router");
-            Resolver resolver = started.add(step("resolver", () -> world.launchResolver(wiring.resolver(), metrics)));
-            health.watch("resolver", resolver);
-            Routers router = started.add(step("router", () -> Routers.launch(wiring.router(), metrics)));
-            health.watch("router", router);
-            step("resolver", () -> requireReady(resolver));
+            Resolver resolver = step("resolver", () -> services.resolver(world, metrics));
+            Routers router = step("router", () -> services.router(metrics));
+            step("resolver", () -> {
+                Services.awaitReady(resolver, START_TIMEOUT);
+                return resolver;
+            });
             step("router", () -> {
                 router.awaitRunning(START_TIMEOUT);
                 return router;
             });
             progress.accept("starting the edge");
-            this.edge = started.add(
-                    step("edge", () -> Edge.launch(wiring.edge(EdgeConfig.id(settings, settings.data())), metrics)));
-            health.watch("edge", edge);
-            List<Dependency> dependencies = new ArrayList<>(world.dependencies());
-            this.ping = started.add(new KafkaPing(wiring.kafka(), "hereabouts-outages"));
-            dependencies.add(ping.dependency());
-            started.add(new OutageLog(dependencies, health));
+            this.edge = step("edge", () -> services.edge(metrics));
+            started.add(new OutageLog(services.dependencies(), health));
         } catch (StartException e) {
             started.close();
             throw e;
@@ -174,25 +164,16 @@ public final class EmbeddedStack implements AutoCloseable {
     public Tracker startTracker(MeterRegistry metrics) throws StartException {
         health.starting("tracker", "is starting");
         progress.accept("starting the tracker");
-        return step("tracker", () -> {
-            started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
-            Tracker tracker = started.add(Tracker.launch(wiring.tracker(), world.world(), metrics));
-            health.watch("tracker", tracker);
-            if (!Readiness.await(tracker, SILENT_WAIT, reason -> {}).isEmpty()) {
-                var unused = Readiness.await(
-                        tracker, ChronoUnit.FOREVER.getDuration(), reason -> progress.accept("tracker: " + reason));
-            }
-            return tracker;
-        });
+        return step(
+                "tracker",
+                () -> services.tracker(world, metrics, SILENT_WAIT, reason -> progress.accept("tracker: " + reason)));
     }
 
     /**
      * Starts a console for this stack's world model and edge, and returns when it listens. It is closed with the stack.
      */
     public Console startConsole(MeterRegistry metrics) throws StartException {
-        Console console = started.add(step("console", () -> world.launchConsole(wiring, edge.ports(), metrics)));
-        health.watch("console", console);
-        return console;
+        return step("console", () -> services.console(world, edge.ports(), metrics));
     }
 
     /** Returns the port of each MQTT listener. */
@@ -218,7 +199,7 @@ public final class EmbeddedStack implements AutoCloseable {
     /** Adds the HTTP routes of the edge ({@link Edge#serve}) and of the {@link SchemaRegistry} to the endpoint. */
     public void serve(OpsEndpoint endpoint) {
         edge.serve(endpoint);
-        SchemaRegistry.serve(endpoint, wiring.topics(), ping);
+        services.serveSchemaRegistry(endpoint);
     }
 
     /** Returns the configurations with which the components were started. */
@@ -270,14 +251,6 @@ public final class EmbeddedStack implements AutoCloseable {
             target.finish();
         }
         return entities.size();
-    }
-
-    private static Resolver requireReady(Resolver resolver) throws InterruptedException {
-        if (!resolver.awaitReady(START_TIMEOUT)) {
-            throw new IllegalStateException(
-                    resolver.dead().orElse("did not take over its partitions within " + START_TIMEOUT));
-        }
-        return resolver;
     }
 
     private static <T> T step(String name, Callable<T> start) throws StartException {
