@@ -21,6 +21,7 @@
   <dependencies>
     <!-- JaCoCo's aggregate report covers only the modules that are named here in compile scope. -->
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cli</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-testkit</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-console</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-field-edge</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-connectors</artifactId></dependency>

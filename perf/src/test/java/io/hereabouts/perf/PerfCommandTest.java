@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,8 +37,8 @@ class PerfCommandTest {
 
     @Test
     void shouldShowExamplesThatParseInTheHelpOfEveryCommand() {
-        for (CommandLine command :
-                withSubcommands(hereabouts.getSubcommands().get("perf")).toList()) {
+        CommandLine perf = Objects.requireNonNull(hereabouts.getSubcommands().get("perf"));
+        for (CommandLine command : withSubcommands(perf).toList()) {
             String help = command.getUsageMessage(CommandLine.Help.Ansi.OFF);
             List<CommandLine> invoked = help.lines()
                     .dropWhile(line -> !line.equals("Examples:"))
