@@ -646,8 +646,8 @@
         <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
           -Dhereabouts.failover.long=true -Dhereabouts.expansion.partitions=3,12,64
-          -Dhereabouts.accounting.publications=100000 -Dhereabouts.accounting.rate=5000 -Dhereabouts.edge.kills=10
-          -Dhereabouts.retained.rounds=420 -Dhereabouts.suback.rounds=1000 -Dhereabouts.world.swaps=100
+          -Dhereabouts.austin.positions=50000 -Dhereabouts.edge.kills=10
+          -Dhereabouts.retained.rounds=420 -Dhereabouts.world.swaps=100
           -Dhereabouts.chaos.rate=300 -Dhereabouts.chaos.devices=5000 -Dhereabouts.chaos.moves=1000
           -Dhereabouts.chaos.broker-minutes=3</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>

@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,7 +37,26 @@ final class Austin {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String HEADER = "vehicle_id,timestamp,speed,route_id,trip_id,latitude,longitude,trip_headsign";
 
+    /** The number of bus positions to replay. The whole day has 45,386. */
+    private static final int POSITIONS = Integer.getInteger("hereabouts.austin.positions", 10_000);
+
     private Austin() {}
+
+    /** Returns the last bus positions of the day, in the order of time. */
+    static List<String[]> positions(Path austin) throws IOException {
+        List<String[]> day = rows(austin.resolve("buses-2017-03-21.csv.gz")).stream()
+                .sorted(Comparator.comparing(row -> row[1]))
+                .toList();
+        return day.subList(Math.max(0, day.size() - POSITIONS), day.size());
+    }
+
+    /** Writes bus positions to a new CSV file in {@code directory}. */
+    static Path write(List<String[]> positions, Path directory) throws IOException {
+        return Files.write(
+                Files.createTempFile(directory, "buses", ".csv"),
+                Stream.concat(Stream.of(HEADER), positions.stream().map(row -> String.join(",", row)))
+                        .toList());
+    }
 
     /**
      * Replays rows of the bus positions in the background. The CSV file and the mapping are written to
@@ -45,10 +65,7 @@ final class Austin {
     static CompletableFuture<Void> replay(
             List<String[]> rows, int qos, KafkaConnection kafka, TopicCatalogue topics, Path directory)
             throws Exception {
-        Path file = Files.write(
-                Files.createTempFile(directory, "buses", ".csv"),
-                Stream.concat(Stream.of(HEADER), rows.stream().map(row -> String.join(",", row)))
-                        .toList());
+        Path file = write(rows, directory);
         ObjectNode json = (ObjectNode)
                 JSON.readTree(Path.of("../../docs/examples/austin-buses.json").toFile());
         Mapping mapping = Mapping.load(Files.writeString(

@@ -9,21 +9,14 @@ import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.Partitions;
-import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,7 +25,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,43 +44,30 @@ class ChangingWorldIT {
     private static final int SWAPS = Integer.getInteger("hereabouts.world.swaps", 4);
     private static final int IN_FLIGHT = 50;
 
-    @AutoClose
-    private final TestKafka broker = TestKafka.shared();
-
     @TempDir
     Path directory;
 
     @Test
     void shouldFollowTheWorldInMemory() throws Exception {
-        run(Map.of());
+        run();
     }
 
     @Test
     void shouldFollowTheWorldInPostgis() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
-        run(Map.of(
-                "world.kind",
-                "postgis",
-                "world.postgis.url",
-                "jdbc:postgresql://" + database.host() + ":" + database.port() + "/" + database.name(),
-                "world.postgis.user",
-                database.user(),
-                "world.postgis.password",
-                database.password()));
+        run(
+                "world.kind=postgis",
+                "world.postgis.url=" + database.url(),
+                "world.postgis.user=" + database.user(),
+                "world.postgis.password=" + database.password());
     }
 
-    private void run(Map<String, String> world) throws Exception {
-        Map<String, String> more = new HashMap<>(world);
-        more.put("data", directory.toString());
-        more.put("kafka.bootstrap-servers", broker.bootstrapServers());
-        more.put("topics.prefix", broker.prefix());
-        more.put("mqtt.port", "0");
-        StackSettings settings = Settings.load(Optional.empty(), more, Map.of());
-        EntityId first = EntityId.of("sensor/a");
-        EntityId second = ofSamePartition(first, settings.topics().partitions());
-        List<PhysicalEntity> entities = List.of(ZONE, inside(first), outside(second));
-        try (EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), entities);
-                WorldTarget target = WorldTarget.open(settings, stack.wiring())) {
+    private void run(String... worldSettings) throws Exception {
+        try (Cluster cluster = new Cluster(directory)) {
+            EntityId first = EntityId.of("sensor/a");
+            EntityId second = ofSamePartition(first, cluster.topics.partitions());
+            EmbeddedStack stack = cluster.startStack(List.of(ZONE, inside(first), outside(second)), worldSettings);
+            WorldTarget target = cluster.add(WorldTarget.open(cluster.settings(worldSettings), stack.wiring()));
             swap(stack, target, first, second);
             addMoveAndDelete(stack, target);
         }

@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A workload of ten subscribers with overlapping neighborhoods on two edges, and publishers of readings from the city's
- * detectors. The oracle computes the expected deliveries. The workload owns its publishers and closes them.
+ * A workload of ten subscribers with overlapping neighborhoods, who receive readings from the city's detectors. The
+ * oracle computes the expected deliveries.
  */
 final class CityLoad implements AutoCloseable {
 
@@ -36,7 +36,7 @@ final class CityLoad implements AutoCloseable {
 
     final Oracle oracle;
     final List<String> detectors;
-    final List<Publisher> publishers;
+    final int partitions;
     final AtomicInteger numbers = new AtomicInteger();
     private final Random random;
     private final Callable<Map<String, Long>> drops;
@@ -47,18 +47,17 @@ final class CityLoad implements AutoCloseable {
      * Connects and subscribes the clients.
      *
      * @param ports the MQTT ports of the edges
-     * @param publishers the publishers, which publish in turn
      * @param drops returns the number of copies at QoS 1 and 2 that the edges have dropped so far, by reason
      */
     CityLoad(
+            Cluster cluster,
             SeededCity city,
             CityClients.Weight weight,
             long seed,
             int[] ports,
-            List<Publisher> publishers,
             Callable<Map<String, Long>> drops)
             throws Exception {
-        this.publishers = List.copyOf(publishers);
+        this.partitions = cluster.topics.partitions();
         this.random = new Random(seed);
         this.drops = drops;
         CityClients who = new CityClients(city, CLIENTS, CityLoad::qos, weight);
@@ -79,9 +78,24 @@ final class CityLoad implements AutoCloseable {
         }
     }
 
-    /** Starts a run with its own delivery accounting. */
-    LoadRun begin(int perSecond) throws Exception {
-        LoadRun run = new LoadRun(this, new Random(random.nextLong()), perSecond, drops);
+    /** Connects two publishers to each edge, one for QoS 1 and one for QoS 2. They are closed with this load. */
+    List<Publisher> connectPublishers(int[] ports) {
+        List<Publisher> publishers = new ArrayList<>();
+        for (int port : ports) {
+            for (int qos = 1; qos <= 2; qos++) {
+                MqttTestClient client = MqttTestClient.builder(port, publisher(publishers.size()))
+                        .reconnecting()
+                        .build();
+                clients.add(client.connect());
+                publishers.add(Publisher.mqtt(client, qos));
+            }
+        }
+        return publishers;
+    }
+
+    /** Starts a run with its own delivery accounting, in which the publishers publish in turn. */
+    LoadRun begin(int perSecond, List<Publisher> publishers) throws Exception {
+        LoadRun run = new LoadRun(this, publishers, new Random(random.nextLong()), perSecond, drops);
         current = run;
         run.start();
         return run;
@@ -145,7 +159,6 @@ final class CityLoad implements AutoCloseable {
 
     @Override
     public void close() {
-        publishers.forEach(Publisher::close);
         clients.forEach(MqttTestClient::close);
     }
 }

@@ -2,14 +2,11 @@ package io.hereabouts.system;
 
 import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.launcher.StartException;
-import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import io.hereabouts.testkit.process.ParentProcess;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,29 +20,6 @@ import java.util.Optional;
 final class ComponentMain {
 
     private ComponentMain() {}
-
-    /**
-     * Starts an edge on these Kafka topics.
-     *
-     * @param port the MQTT port, or 0 for any free port
-     */
-    static ChildProcess edge(KafkaConnection kafka, TopicCatalogue topics, String id, int port, Path data) {
-        return start(
-                "edge",
-                Map.of(
-                        "kafka.bootstrap-servers",
-                        kafka.bootstrapServers(),
-                        "topics.prefix",
-                        topics.prefix(),
-                        "topics.partitions",
-                        String.valueOf(topics.partitions()),
-                        "mqtt.port",
-                        String.valueOf(port),
-                        "edge.id",
-                        id,
-                        "data",
-                        data.toString()));
-    }
 
     /** Starts a component with these settings. It uses a free HTTP port unless the settings name one. */
     static ChildProcess start(String component, Map<String, String> settings) {

@@ -19,8 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
 final class DeliveryGaps implements Guarantee {
 
     private final Map<String, Integer> partitions = new ConcurrentHashMap<>();
-    private final long[] last = new long[CityEdges.TOPICS.partitions()];
+    private final long[] last;
     private long longest;
+
+    DeliveryGaps(int partitionCount) {
+        this.last = new long[partitionCount];
+    }
 
     @Override
     public String description() {

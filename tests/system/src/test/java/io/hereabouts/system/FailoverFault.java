@@ -15,7 +15,7 @@ enum FailoverFault {
         @Override
         Duration inject(RestartableKafka kafka, RouterFleet routers, int victim, LoadRun run) throws Exception {
             routers.process(victim).kill();
-            run.awaitSteady();
+            run.awaitDeliveries();
             routers.replace(victim);
             return Duration.ZERO;
         }
@@ -26,7 +26,7 @@ enum FailoverFault {
         @Override
         Duration inject(RestartableKafka kafka, RouterFleet routers, int victim, LoadRun run) throws Exception {
             routers.process(victim).pause();
-            run.awaitSteady();
+            run.awaitDeliveries();
             routers.process(victim).resume();
             return Duration.ZERO;
         }
@@ -37,7 +37,7 @@ enum FailoverFault {
         @Override
         Duration inject(RestartableKafka kafka, RouterFleet routers, int victim, LoadRun run) throws Exception {
             routers.proxy(victim).cut();
-            run.awaitSteady();
+            run.awaitDeliveries();
             routers.proxy(victim).restore();
             return Duration.ZERO;
         }
@@ -50,7 +50,7 @@ enum FailoverFault {
         @Override
         Duration inject(RestartableKafka kafka, RouterFleet routers, int victim, LoadRun run) throws Exception {
             routers.proxy(victim).blackhole();
-            run.awaitSteady();
+            run.awaitDeliveries();
             routers.proxy(victim).restore();
             return Duration.ZERO;
         }

@@ -42,7 +42,7 @@ final class FieldStack implements AutoCloseable {
 
     FieldStack(Path directory) throws Exception {
         this.directory = directory;
-        this.kafka = new TwoEdges(directory, Duration.ofHours(1));
+        this.kafka = new TwoEdges(directory);
     }
 
     /** Returns the settings of a field edge without an uplink, plus further settings given as {@code key=value}. */

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.system.SmallDisk.LimitedFiles;
 import io.hereabouts.system.SmallDisk.SmallFileSystem;
 import io.hereabouts.testkit.city.SeededCity;
@@ -19,8 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -55,18 +53,9 @@ class FullDiskIT {
     void shouldLoseNothingThatWasAcknowledgedWhenTheDiskIsFull() throws Exception {
         SmallDisk disk = started.add(smallDisk());
         RestartableKafka kafka = started.add(new RestartableKafka(disk.directory(), 0, disk::wrapper));
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "kafka.bootstrap-servers",
-                        kafka.bootstrapServers(),
-                        "edge.publish-timeout",
-                        "3s",
-                        "mqtt.port",
-                        "0",
-                        "data",
-                        directory.resolve("stack").toString()),
-                Map.of());
+        Cluster cluster =
+                started.add(new Cluster(directory, kafka.bootstrapServers(), TopicCatalogue.withPartitions(2)));
+        StackSettings settings = cluster.settings("edge.publish-timeout=3s");
         EmbeddedStack stack = started.add(
                 EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities(), health, line -> {}));
         int port = stack.mqttPort();

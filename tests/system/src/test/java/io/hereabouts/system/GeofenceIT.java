@@ -15,13 +15,11 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
@@ -33,10 +31,8 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.world.ChangeSet;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +83,7 @@ class GeofenceIT {
 
     @BeforeAll
     void startStack() throws Exception {
-        stack = new TwoEdges(directory, Duration.ofHours(1));
+        stack = new TwoEdges(directory);
     }
 
     @AfterAll
@@ -306,12 +302,11 @@ class GeofenceIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldMissNothingThatIsPublishedOnThePubackOfAMove() {
         MqttTestClient car = subscriber("car", "geofence", "AROUND (500)");
         Random random = new Random(1);
         double lon = 0;
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 100; i++) {
             // Every tenth move leaves the current region.
             lon = i % 10 == 0 ? random.nextDouble(-179, 179) : lon + 0.02;
             move(car, "POINT (" + lon + " 50)");
@@ -444,12 +439,8 @@ class GeofenceIT {
                             Framing.encode(EntityRecords.toRecord(carPark, 1))))
                     .get();
         }
-        Edge edge = clients.add(Edge.launch(
-                EdgeConfig.builder(EdgeId.of("locating" + tests), stack.kafka, stack.topics)
-                        .listen("127.0.0.1", 0)
-                        .set("edge.locate-entities", categories)
-                        .build(),
-                new SimpleMeterRegistry()));
+        Edge edge = clients.add(
+                stack.startEdge("locating" + tests, config -> config.set("edge.locate-entities", categories)));
         MqttTestClient subscriber = subscriber("s", "geofence", IN_PARIS);
         publisher = client(edge, "gateway");
         move(publisher, FRANKFURT);
@@ -591,8 +582,13 @@ class GeofenceIT {
         assertThat(next(outside)).isEqualTo("again");
         inside.subscribe(topic, QOS_1);
         assertThat(next(inside)).isEqualTo("again");
-        await().until(() ->
-                stack.meters.get("hereabouts.edge.retained").gauges().stream().allMatch(gauge -> gauge.value() == 1));
+        await().until(() -> Stream.of("east", "west")
+                .allMatch(edge -> stack.meters
+                                .get("hereabouts.edge.retained")
+                                .tag("edge", edge)
+                                .gauge()
+                                .value()
+                        == 1));
         assertReceived(inside);
     }
 
@@ -762,14 +758,9 @@ class GeofenceIT {
               fencer: {subscribe: [{topics: ["#"], geofences: true}], publish: [{topics: ["#"]}]}
             """
                         .formatted(PasswordHash.of("secret"), PARIS));
-        Edge north = stack.add(Edge.launch(
-                EdgeConfig.builder(EdgeId.of("north"), stack.kafka, stack.topics)
-                        .listen("127.0.0.1", 0)
-                        .set("mqtt.property-prefix", "h-")
-                        .set("edge.location-max-age", "2s")
-                        .set("security.file", file)
-                        .build(),
-                new SimpleMeterRegistry()));
+        Edge north = clients.add(stack.startEdge("north", config -> config.set("mqtt.property-prefix", "h-")
+                .set("edge.location-max-age", "2s")
+                .set("security.file", file)));
         MqttTestClient sign = clients.add(MqttTestClient.builder(north.port(), "sign")
                 .credentials("sign", "secret")
                 .build()

@@ -18,13 +18,11 @@ final class IdleNeighborhoods implements AutoCloseable {
     private static final int NARROWEST_METRES = 1_150;
 
     private final List<MqttTestClient> clients = new ArrayList<>();
-    private final int neighborhoods;
 
     /** Subscribes to the given number of different neighborhoods, and waits until all are active. */
     IdleNeighborhoods(SeededCity city, int neighborhoods, int[] ports) {
-        this.neighborhoods = neighborhoods;
         int zones = city.size() * city.size();
-        for (int c = 0; c < CLIENTS && neighborhoods > 0; c++) {
+        for (int c = 0; c < CLIENTS; c++) {
             clients.add(MqttTestClient.connected(ports[c % ports.length], "idle-" + c));
         }
         List<CompletableFuture<Void>> all = new ArrayList<>();
@@ -42,10 +40,6 @@ final class IdleNeighborhoods implements AutoCloseable {
             all.add(chain);
         }
         all.forEach(CompletableFuture::join);
-    }
-
-    int neighborhoods() {
-        return neighborhoods;
     }
 
     private static String descriptor(int zone, int metres) {

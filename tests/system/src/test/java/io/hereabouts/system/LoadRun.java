@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +32,12 @@ import org.jspecify.annotations.Nullable;
  * One run of a {@link CityLoad}. It publishes at a steady rate, also during faults, until it is finished, and checks
  * all guarantees with its own delivery accounting. Publications are numbered across all runs.
  */
-final class LoadRun {
+final class LoadRun implements AutoCloseable {
 
     private static final Duration SETTLE = Duration.ofMinutes(2);
 
     private final CityLoad load;
+    private final List<Publisher> publishers;
     private final Random random;
     private final int perSecond;
     private final Callable<Map<String, Long>> drops;
@@ -43,9 +45,10 @@ final class LoadRun {
     private final DeliveryAccounting accounting = new DeliveryAccounting();
     private final NoDuplicateDelivery duplicates = NoDuplicateDelivery.strict();
     private final PendingDeliveries pending = PendingDeliveries.ofQos0();
-    private final DeliveryGaps gaps = new DeliveryGaps();
+    private final DeliveryGaps gaps;
     private final Guarantees guarantees;
     private final List<CompletableFuture<?>> acks = new ArrayList<>();
+    private final AtomicInteger lastInDoubt = new AtomicInteger();
     private @Nullable PublishLoop loop;
 
     /**
@@ -55,10 +58,6 @@ final class LoadRun {
      * @param rate the publications sent per second
      */
     record Outcome(List<DeliveryAccounting.Totals> totals, long duplicates, double rate) {
-        double fanOut() {
-            return all(DeliveryAccounting.Totals::expected) / (double) all(DeliveryAccounting.Totals::published);
-        }
-
         long inDoubt() {
             return all(DeliveryAccounting.Totals::inDoubt);
         }
@@ -69,6 +68,7 @@ final class LoadRun {
                 assertThat(each.droppedTotal()).isZero();
                 assertThat(each.delivered()).isEqualTo(each.expected());
             });
+            assertThat(all(DeliveryAccounting.Totals::expected)).isPositive();
         }
 
         private long all(ToLongFunction<DeliveryAccounting.Totals> figure) {
@@ -76,8 +76,11 @@ final class LoadRun {
         }
     }
 
-    LoadRun(CityLoad load, Random random, int perSecond, Callable<Map<String, Long>> drops) throws Exception {
+    LoadRun(CityLoad load, List<Publisher> publishers, Random random, int perSecond, Callable<Map<String, Long>> drops)
+            throws Exception {
         this.load = load;
+        this.publishers = List.copyOf(publishers);
+        this.gaps = new DeliveryGaps(load.partitions);
         this.random = random;
         this.perSecond = perSecond;
         this.drops = drops;
@@ -109,8 +112,8 @@ final class LoadRun {
 
     private CompletableFuture<Void> publishOne() {
         int number = load.numbers.getAndIncrement();
-        int publisher = number % load.publishers.size();
-        Publisher by = load.publishers.get(publisher);
+        int publisher = number % publishers.size();
+        Publisher by = publishers.get(publisher);
         String id = String.valueOf(number);
         String topic = CityClients.topic(random);
         String entity = load.detectors.get(random.nextInt(load.detectors.size()));
@@ -119,6 +122,7 @@ final class LoadRun {
             if (acknowledged) {
                 guarantees.acknowledged(id);
             } else {
+                lastInDoubt.accumulateAndGet(number, Math::max);
                 pending.inDoubt(id);
             }
         });
@@ -128,12 +132,15 @@ final class LoadRun {
         guarantees.delivered(delivery);
     }
 
-    int sent() {
-        return loop().sent();
-    }
-
-    void awaitSent(int number) {
-        await().atMost(SETTLE).until(() -> loop().sent() >= number);
+    /**
+     * Waits until the system works: it has delivered the publications of one second that were sent after this call, and
+     * after the last publication whose outcome is in doubt.
+     */
+    void awaitDeliveries() {
+        int from = load.numbers.get();
+        await().atMost(SETTLE).untilAsserted(() -> assertThat(Math.min(load.numbers.get(), pending.oldest()))
+                .as("the first publication that has not been delivered")
+                .isGreaterThan(Math.max(from, lastInDoubt.get()) + perSecond));
     }
 
     /** Waits until no delivery has been late for a while. */
@@ -163,7 +170,9 @@ final class LoadRun {
         double rate = loop().finish(atLeast, Duration.ofMinutes(10));
         CompletableFuture.allOf(acks.toArray(CompletableFuture<?>[]::new)).get(10, TimeUnit.MINUTES);
         await().atMost(SETTLE).untilAsserted(() -> assertThat(pending.violations())
-                .as("from publication %d of %d on; the edges dropped %s", pending.oldest(), sent(), drops.call())
+                .as(
+                        "from publication %d of %d on; the edges dropped %s",
+                        pending.oldest(), load.numbers.get(), drops.call())
                 .isEmpty());
         Map<String, Long> dropped = new HashMap<>(drops.call());
         dropsBefore.forEach((reason, count) -> dropped.merge(reason, -count, Long::sum));
@@ -173,7 +182,8 @@ final class LoadRun {
     }
 
     /** Stops publishing without verifying anything. */
-    void abandon() {
+    @Override
+    public void close() {
         loop().close();
     }
 }

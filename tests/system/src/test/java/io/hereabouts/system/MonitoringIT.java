@@ -9,10 +9,8 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Ports;
@@ -24,8 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -42,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MonitoringIT {
 
-    private static final Duration SOON = Duration.ofSeconds(40);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Matches a metric name with its label matchers. */
@@ -58,47 +53,30 @@ class MonitoringIT {
     private static final String TRACKER_FILE =
             "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: t, detect: enter}}";
 
-    private final Started started = new Started();
     private final ProcessHealth health = EmbeddedStack.health();
+    private Cluster cluster;
     private Http prometheus;
     private MqttTestClient client;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        TestKafka kafka = started.add(TestKafka.shared());
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "kafka.bootstrap-servers",
-                        kafka.bootstrapServers(),
-                        "topics.prefix",
-                        kafka.prefix(),
-                        "topics.partitions",
-                        "2",
-                        "data",
-                        directory.resolve("stack").toString(),
-                        "tracker.file",
-                        Files.writeString(directory.resolve("tracker.yaml"), TRACKER_FILE)
-                                .toString(),
-                        "mqtt.port",
-                        "0",
-                        "http.port",
-                        "0"),
-                Map.of());
-        OpsEndpoint endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
+        cluster = new Cluster(directory, 2);
+        StackSettings settings =
+                cluster.settings("tracker.file=" + Files.writeString(directory.resolve("tracker.yaml"), TRACKER_FILE));
+        OpsEndpoint endpoint = cluster.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
         prometheus = startPrometheus(directory, endpoint.port());
-        EmbeddedStack stack = started.add(
+        EmbeddedStack stack = cluster.add(
                 EmbeddedStack.launch(settings, endpoint.metrics(), TwoEdges.CITY.entities(), health, line -> {}));
         stack.startTracker(endpoint.metrics());
-        client = started.add(MqttTestClient.connected(stack.mqttPort(), "client"));
+        client = cluster.add(MqttTestClient.connected(stack.mqttPort(), "client"));
         client.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", TwoEdges.neighborhood());
-        await().atMost(SOON).until(() -> prometheus.status("/-/ready") == 200);
-        await().atMost(SOON).untilAsserted(() -> assertData("hereabouts_ready == 1"));
+        await().until(() -> prometheus.status("/-/ready") == 200);
+        await().untilAsserted(() -> assertData("hereabouts_ready == 1"));
     }
 
     @AfterAll
     void stop() {
-        started.close();
+        cluster.close();
     }
 
     @Test
@@ -115,7 +93,7 @@ class MonitoringIT {
 
         assertThat(panels).isNotEmpty();
         assertThat(variables).isNotEmpty().allSatisfy(query -> assertData(interpolate(query)));
-        await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+        await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             client.publish("t", MqttQos.AT_LEAST_ONCE, "x", "entity", TwoEdges.neighbor());
             for (String query : panels) {
                 assertData(interpolate(query));
@@ -125,7 +103,7 @@ class MonitoringIT {
 
     @Test
     void shouldHaveDataForEverySelectorOfTheAlerts() {
-        await().atMost(SOON).untilAsserted(() -> assertThat(api("rules").findValuesAsText("query"))
+        await().untilAsserted(() -> assertThat(api("rules").findValuesAsText("query"))
                 .isNotEmpty()
                 .allSatisfy(rule -> assertThat(SELECTOR.matcher(rule).results().map(MatchResult::group))
                         .isNotEmpty()
@@ -134,14 +112,14 @@ class MonitoringIT {
 
     @Test
     void shouldAlertOnlyWhenAComponentIsNotReady() {
-        await().atMost(SOON).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(api("rules").findValuesAsText("health")).containsOnly("ok");
             assertThat(criticalAlerts()).isEmpty();
         });
 
         health.stopping();
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(criticalAlerts()).containsExactly("HereaboutsNotReady"));
+        await().untilAsserted(() -> assertThat(criticalAlerts()).containsExactly("HereaboutsNotReady"));
     }
 
     private Http startPrometheus(Path directory, int target) throws Exception {
@@ -157,7 +135,7 @@ class MonitoringIT {
                         "--log.level=warn")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        started.<AutoCloseable>add(() -> process.destroyForcibly().waitFor());
+        cluster.<AutoCloseable>add(() -> process.destroyForcibly().waitFor());
         return new Http(port);
     }
 

@@ -5,6 +5,7 @@ import static com.hivemq.client.mqtt.datatypes.MqttQos.EXACTLY_ONCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.MqttClient;
@@ -12,8 +13,12 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.MqttVersion;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
+import com.hivemq.client.mqtt.lifecycle.MqttClientDisconnectedListener;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.metrics.HiveMQMetrics;
@@ -24,17 +29,16 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,14 +47,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that two edges with default settings behave like one ordinary MQTT broker. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
 class OneBrokerIT {
 
     private TwoEdges edges;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        edges = new TwoEdges(directory, Duration.ofHours(1));
+        edges = new TwoEdges(directory);
     }
 
     @AfterAll
@@ -126,6 +129,85 @@ class OneBrokerIT {
         await().untilAsserted(() -> assertThat(after.received).containsExactly("queued", "live"));
         after.disconnect();
         sender.publish("inbox", "stays queued", false);
+    }
+
+    @Test
+    void shouldServeAClientIdOnlyOnTheEdgeThatItConnectedToLast() {
+        MqttTestClient publisher = edges.add(MqttTestClient.connected(edges.west.port(), "to roamer"));
+        MqttTestClient previous =
+                edges.add(MqttTestClient.create(edges.east.port(), "roamer").startSession(600));
+        previous.subscribe("roam", AT_LEAST_ONCE, "neighborhood", Cluster.neighborhood());
+
+        for (String name : List.of("west", "east")) {
+            Edge edge = name.equals("west") ? edges.west : edges.east;
+            MqttTestClient next = edges.add(MqttTestClient.create(edge.port(), "roamer"));
+            assertThat(next.resumeSession(600)).isTrue();
+
+            Mqtt5Disconnect disconnect = previous.awaitDisconnect();
+            assertThat(disconnect.getReasonCode()).isEqualTo(Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER);
+            assertThat(disconnect.getReasonString().orElseThrow())
+                    .hasToString("the client has connected to edge " + name);
+            publisher.publish("roam", AT_LEAST_ONCE, name, "entity", Cluster.neighbor());
+            await().until(() -> next.payloads().contains(name));
+            assertThat(previous.payloads()).doesNotContain(name);
+            await().untilAsserted(() -> assertThat(keys(edges.topics.interests(), "|roam|"))
+                    .singleElement(STRING)
+                    .endsWith("|" + name));
+            previous = next;
+        }
+
+        previous.endSession();
+        await().until(() -> keys(edges.topics.sessions(), "/roamer").isEmpty());
+        assertThat(edges.count("hereabouts.edge.refused", "packet", "connection", "reason", "taken_over"))
+                .isGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void shouldEndTheOfflineSessionOnAnotherEdgeAtACleanStart() {
+        try (MqttTestClient offline =
+                MqttTestClient.create(edges.east.port(), "offline").startSession(600)) {
+            offline.subscribe("sleep", AT_LEAST_ONCE, "neighborhood", Cluster.neighborhood());
+        }
+        assertThat(keys(edges.topics.interests(), "|sleep|")).hasSize(1);
+
+        try (MqttTestClient online = MqttTestClient.connected(edges.west.port(), "offline")) {
+            await().until(() -> keys(edges.topics.interests(), "|sleep|").isEmpty());
+            assertThat(online.isConnected()).isTrue();
+        }
+
+        await().until(() -> keys(edges.topics.sessions(), "offline").isEmpty());
+    }
+
+    /** Two clients with the same id both reconnect at once, and so take the session from each other again and again. */
+    @Test
+    void shouldServeOtherClientsWhileTwoCompeteForOneId() {
+        MqttTestClient other = edges.add(MqttTestClient.connected(edges.east.port(), "peaceful"));
+        other.subscribe("peace", AT_LEAST_ONCE);
+        AtomicInteger takeovers = new AtomicInteger();
+        MqttClientDisconnectedListener fightBack = context -> {
+            if (context.getCause() instanceof Mqtt5DisconnectException e
+                    && e.getMqttMessage().getReasonCode() == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER) {
+                takeovers.incrementAndGet();
+            }
+            context.getReconnector().reconnect(takeovers.get() < 10);
+        };
+
+        for (Edge edge : List.of(edges.east, edges.west)) {
+            edges.add(MqttTestClient.builder(edge.port(), "fighter")
+                            .configure(options -> options.addDisconnectedListener(fightBack))
+                            .build())
+                    .connect();
+        }
+
+        await().until(() -> takeovers.get() >= 10);
+        other.publish("peace", AT_LEAST_ONCE, "undisturbed");
+        await().untilAsserted(() -> assertThat(other.payloads()).containsExactly("undisturbed"));
+    }
+
+    private List<String> keys(String kafkaTopic, String part) {
+        return CompactedView.of(edges.kafka, kafkaTopic).keySet().stream()
+                .filter(key -> key.contains(part))
+                .toList();
     }
 
     @ParameterizedTest

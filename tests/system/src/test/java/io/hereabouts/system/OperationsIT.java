@@ -52,7 +52,14 @@ class OperationsIT {
     void shouldExposeMetricsAndBeNotReadyWhileKafkaIsDown() throws Exception {
         EmbeddedKafka kafka = EmbeddedKafka.launch(directory.resolve("kafka"), 0);
         StackSettings settings = settings(Map.of(
-                "kafka.bootstrap-servers", kafka.bootstrapServers(), "edge.publish-timeout", "3s", "http.port", "0"));
+                "kafka.bootstrap-servers",
+                kafka.bootstrapServers(),
+                "edge.publish-timeout",
+                "3s",
+                "http.port",
+                "0",
+                "topics.partitions",
+                "2"));
         ProcessHealth health = EmbeddedStack.health();
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health)) {
             Http http = new Http(endpoint.port());
@@ -72,7 +79,7 @@ class OperationsIT {
                             .containsEntry("hereabouts_edge_delivered_total{qos=\"1\"}", 10.0)
                             .containsEntry("hereabouts_edge_published_total{qos=\"1\"}", 10.0)
                             .containsEntry("hereabouts_router_publications_total", 10.0)
-                            .containsEntry("hereabouts_router_partitions", 12.0)
+                            .containsEntry("hereabouts_router_partitions", 2.0)
                             .containsEntry("hereabouts_router_lag", 0.0);
                     assertThat(metrics.get("hereabouts_edge_latency_seconds_sum{qos=\"1\"}"))
                             .isBetween(0.0, 60.0);

@@ -40,8 +40,8 @@ class OwnCityIT {
     void shouldShowAustinsBusesAtADrawnDepotAlsoAfterAReload() throws Exception {
         Path data = PublishedData.require("tracks/austin");
         Path austin = data.resolve("tracks/austin");
-        Path positions = austin.resolve("buses-2017-03-21.csv.gz");
-        List<String[]> fixes = Austin.rows(positions);
+        List<String[]> fixes = Austin.positions(austin);
+        Path positions = Austin.write(fixes, directory);
         List<String> buses =
                 fixes.stream().map(row -> "bus/" + row[0]).distinct().toList();
 
@@ -111,7 +111,7 @@ class OwnCityIT {
 
     private ChildProcess up() throws Exception {
         Path trackerFile = Files.writeString(directory.resolve("tracker.yaml"), TRACKER_FILE);
-        Jvm up = Jvm.of("up", Hereabouts.class).small(1_024).arguments("up");
+        Jvm up = Jvm.of("up", Hereabouts.class).small(1_024).arguments("up", "--set", "topics.partitions=2");
         for (String port : List.of("kafka", "mqtt", "http", "console")) {
             up.arguments("--set", port + ".port=0");
         }
@@ -134,6 +134,7 @@ class OwnCityIT {
         try (ChildProcess replay = Jvm.of("replay", Hereabouts.class)
                 .small(256)
                 .arguments("replay", positions, "--mapping", "../../docs/examples/austin-buses.json", "--kafka", kafka)
+                .arguments("--set", "topics.partitions=2")
                 .start()) {
             assertThat(replay.awaitExit(Duration.ofMinutes(2)))
                     .as(replay.output())

@@ -4,7 +4,7 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.concurrent.CompletableFuture;
 
 /** Publishes about entities, always at the same QoS. Thread-safe. */
-interface Publisher extends AutoCloseable {
+interface Publisher {
 
     int qos();
 
@@ -14,13 +14,8 @@ interface Publisher extends AutoCloseable {
      */
     CompletableFuture<Boolean> publish(String topic, String payload, String entity);
 
-    @Override
-    void close();
-
-    /** Returns a publisher that uses an MQTT client, which reconnects after a DISCONNECT. */
-    static Publisher mqtt(int port, String name, int qos) {
-        MqttTestClient client =
-                MqttTestClient.builder(port, name).reconnecting().build().connect();
+    /** Returns a publisher that uses an MQTT client. */
+    static Publisher mqtt(MqttTestClient client, int qos) {
         return new Publisher() {
             @Override
             public int qos() {
@@ -31,18 +26,10 @@ interface Publisher extends AutoCloseable {
             public CompletableFuture<Boolean> publish(String topic, String payload, String entity) {
                 return client.publishAsync(topic, qos, payload, entity).thenApply(ack -> ack.code() == 0);
             }
-
-            @Override
-            public void close() {
-                client.close();
-            }
         };
     }
 
-    /**
-     * Returns a publisher that writes directly to Kafka at QoS 1. Closing it closes the Kafka producer, which other
-     * publishers may share.
-     */
+    /** Returns a publisher that writes directly to Kafka at QoS 1. */
     static Publisher direct(KafkaPublications kafka, String name) {
         return new Publisher() {
             @Override
@@ -53,11 +40,6 @@ interface Publisher extends AutoCloseable {
             @Override
             public CompletableFuture<Boolean> publish(String topic, String payload, String entity) {
                 return kafka.publish(name, topic, payload, entity);
-            }
-
-            @Override
-            public void close() {
-                kafka.close();
             }
         };
     }

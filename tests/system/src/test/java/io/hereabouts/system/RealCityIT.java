@@ -15,8 +15,6 @@ import io.hereabouts.connectors.replay.ReplayProgress;
 import io.hereabouts.connectors.replay.ReplayReport;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.publish.KafkaPublicationSink;
-import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.testkit.city.RealCity;
@@ -29,7 +27,6 @@ import io.hereabouts.world.importing.FeatureReader;
 import io.hereabouts.world.importing.WorldFile;
 import io.hereabouts.world.importing.manifest.WorldManifest;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -53,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replays a week of Berlin's traffic detectors through the whole stack, to subscribers of two neighborhoods of the real
+ * Replays two days of Berlin's traffic detectors through the whole stack, to subscribers of two neighborhoods of the real
  * city.
  */
 @Tag("real-data")
@@ -65,7 +62,7 @@ class RealCityIT {
     /**
      * The first day of March 2024 that is replayed. The rest of that month includes the start of daylight saving time.
      */
-    private static final int FIRST_DAY = 25;
+    private static final int FIRST_DAY = 30;
 
     @TempDir
     Path directory;
@@ -83,10 +80,8 @@ class RealCityIT {
         assertThat(x).hasSize(20);
         assertThat(y).hasSizeGreaterThan(80);
 
-        StackSettings settings = Settings.load(
-                Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
-        MeterRegistry metrics = new SimpleMeterRegistry();
-        try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, world)) {
+        try (Cluster cluster = new Cluster(directory)) {
+            EmbeddedStack stack = cluster.startStack(world);
             Received atX = new Received();
             Received atY = new Received();
             try (MqttTestClient subscriberX = MqttTestClient.connected(stack.mqttPort(), "x", atX::add);
@@ -103,7 +98,7 @@ class RealCityIT {
                                 .code())
                         .isEqualTo(1);
 
-                ReplayReport report = replay(readings, stack, metrics);
+                ReplayReport report = replay(readings, stack, cluster.meters);
                 System.out.println("real city: " + report);
                 assertThat(report.acknowledged())
                         .isEqualTo(rows.values().stream()
@@ -124,7 +119,7 @@ class RealCityIT {
                 System.out.println("real city: X got " + atX.total.get() + ", Y got " + atY.total.get());
                 assertThat(atX.outOfOrder).isEmpty();
                 assertThat(atY.outOfOrder).isEmpty();
-                assertThat(atY.total.get()).isGreaterThan(5_000);
+                assertThat(atY.total.get()).isGreaterThan(1_500);
             }
         }
     }

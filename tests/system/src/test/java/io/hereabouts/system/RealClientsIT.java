@@ -9,17 +9,13 @@ import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.testkit.city.SeededCity;
-import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.oracle.Expected;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -38,7 +34,6 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,31 +66,18 @@ class RealClientsIT {
     @TempDir
     Path directory;
 
-    @AutoClose
-    private final TestKafka broker = TestKafka.shared();
-
+    private Cluster cluster;
     private EmbeddedStack stack;
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "data",
-                        data.toString(),
-                        "kafka.bootstrap-servers",
-                        broker.bootstrapServers(),
-                        "topics.prefix",
-                        broker.prefix(),
-                        "mqtt.port",
-                        "0"),
-                Map.of());
-        stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry(), CITY.entities());
+        cluster = new Cluster(data);
+        stack = cluster.startStack(CITY.entities());
     }
 
     @AfterAll
     void stop() {
-        stack.close();
+        cluster.close();
     }
 
     /** A message that a subscriber printed, with its entity and the neighborhood that it matched. */

@@ -8,14 +8,10 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +25,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
@@ -58,22 +52,9 @@ class RealDevicesIT {
                     .toList();
         }
         assertThat(lines).hasSize(4_279);
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "data",
-                        directory.toString(),
-                        "kafka.port",
-                        "0",
-                        "mqtt.port",
-                        "0",
-                        "devices.file",
-                        "../../docs/examples/devices.yaml"),
-                Map.of());
-        MeterRegistry metrics = new SimpleMeterRegistry();
-
-        try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics);
-                MqttTestClient subscriber = MqttTestClient.connected(stack.mqttPort(), "subscriber")) {
+        try (Cluster cluster = new Cluster(directory)) {
+            EmbeddedStack stack = cluster.startStack(List.of(), "devices.file=../../docs/examples/devices.yaml");
+            MqttTestClient subscriber = cluster.add(MqttTestClient.connected(stack.mqttPort(), "subscriber"));
             subscriber.subscribe("/hfp/#", MqttQos.AT_LEAST_ONCE, "geofence", POLYGON, "geofence-id", "polygon");
             subscriber.subscribe(
                     "/hfp/#", MqttQos.AT_LEAST_ONCE, "geofence", "CIRCLE (24.94 60.17, 2000)", "geofence-id", "circle");
@@ -91,8 +72,7 @@ class RealDevicesIT {
                     .hasSizeGreaterThan(300)
                     .isEqualTo(askPostgis(
                             lines, "ST_DWithin(ST_Point(24.94, 60.17, 4326)::geography, at::geography, 2000)"));
-            assertThat(metrics.counter("hereabouts.edge.devices.missing", "value", "location")
-                            .count())
+            assertThat(cluster.count("hereabouts.edge.devices.missing", "value", "location"))
                     .isEqualTo(56);
         }
     }

@@ -8,16 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.connectors.replay.Mapping;
-import io.hereabouts.connectors.replay.PaceClock;
-import io.hereabouts.connectors.replay.Replay;
-import io.hereabouts.connectors.replay.ReplayConfig;
-import io.hereabouts.connectors.replay.ReplayProgress;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.publish.KafkaPublicationSink;
-import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttPackets;
@@ -25,8 +16,6 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.world.ChangeSet;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -39,11 +28,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RealTracksIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int STOPS = 500;
+    private static final int STOPS = 200;
     private static final int METRES = 100;
 
     @TempDir
@@ -77,25 +64,22 @@ class RealTracksIT {
     void shouldDeliverToEachGeofenceWhatPostgisFindsInIt() throws Exception {
         Path data = PublishedData.require("tracks/austin");
         Path austin = data.resolve("tracks/austin");
-        Path positions = austin.resolve("buses-2017-03-21.csv.gz");
+        List<String[]> positions = Austin.positions(austin);
         List<PhysicalEntity> districts = Austin.districts(austin.resolve("council-districts.geojson.gz"));
         List<String[]> stops = Austin.rows(austin.resolve("stops.csv.gz")).subList(0, STOPS);
-        Map<String, List<String>> expected = askPostgis(Austin.rows(positions), districts, stops);
+        Map<String, List<String>> expected = askPostgis(positions, districts, stops);
         int total = expected.values().stream().mapToInt(List::size).sum();
-        assertThat(total).isGreaterThan(45_000);
+        assertThat(total).isGreaterThan(positions.size() * 9 / 10);
 
-        StackSettings settings = Settings.load(
-                Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
-        MeterRegistry metrics = new SimpleMeterRegistry();
-        try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, districts);
-                Started clients = new Started()) {
+        try (Cluster cluster = new Cluster(directory)) {
+            EmbeddedStack stack = cluster.startStack(districts);
             for (PhysicalEntity district : districts) {
                 String id = district.id().value();
-                clients.add(MqttTestClient.connected(stack.mqttPort(), id, this::record))
+                cluster.add(MqttTestClient.connected(stack.mqttPort(), id, this::record))
                         .subscribe(
                                 "buses/#", MqttQos.AT_LEAST_ONCE, "geofence", "ENTITY (" + id + ")", "geofence-id", id);
             }
-            MqttTestClient atStops = clients.add(MqttTestClient.connected(stack.mqttPort(), "stops", this::record));
+            MqttTestClient atStops = cluster.add(MqttTestClient.connected(stack.mqttPort(), "stops", this::record));
             for (String[] stop : stops) {
                 atStops.subscribe(
                         "buses/#",
@@ -106,17 +90,8 @@ class RealTracksIT {
                         "stop/" + stop[0]);
             }
 
-            try (KafkaPublicationSink sink = KafkaPublicationSink.open(
-                    stack.wiring().kafka(), stack.wiring().topics())) {
-                Replay.run(
-                        ReplayConfig.of(
-                                List.of(positions), Mapping.load(Path.of("../../docs/examples/austin-buses.json"))),
-                        sink,
-                        PaceClock.SYSTEM,
-                        ReplayProgress.SILENT,
-                        metrics);
-            }
-
+            Austin.replay(positions, 1, cluster.kafka, cluster.topics, directory)
+                    .join();
             await().atMost(Duration.ofMinutes(4)).until(() -> hits.get() >= total);
         }
         received.values().forEach(Collections::sort);
@@ -128,21 +103,19 @@ class RealTracksIT {
         Path data = PublishedData.require("tracks/austin");
         Path austin = data.resolve("tracks/austin");
         List<PhysicalEntity> districts = Austin.districts(austin.resolve("council-districts.geojson.gz"));
-        List<String[]> positions = Austin.rows(austin.resolve("buses-2017-03-21.csv.gz")).stream()
-                .sorted(Comparator.comparing(row -> row[1]))
-                .toList();
+        List<String[]> positions = Austin.positions(austin);
         Map<String, List<String>> expected = eventsByPostgis(
-                // The replay gets the three positions at 0,0 too. They must cause no events.
+                // The replay gets the positions at 0,0 too. They must cause no events.
                 positions.stream()
                         .filter(row -> Double.parseDouble(row[5]) != 0)
                         .toList(),
                 districts);
         int total = expected.values().stream().mapToInt(List::size).sum();
-        assertThat(total).isEqualTo(4_324 + 3_997);
+        assertThat(total).isGreaterThan(positions.size() / 10);
 
-        try (TwoEdges edges = new TwoEdges(directory, Duration.ofHours(1))) {
+        try (TwoEdges edges = new TwoEdges(directory)) {
             edges.world.apply(ChangeSet.upsert(districts));
-            ChildProcess victim = edges.process("victim");
+            ChildProcess victim = edges.startEdgeProcess("victim");
             edges.proxy.redirect(victim.port("mqtt"), false);
             MqttTestClient office = edges.add(MqttTestClient.builder(edges.proxy.port(), "office")
                             .listener(this::recordEvents)

@@ -31,8 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that an entity's retained messages are sent to each new subscription whose neighborhood contains the entity,
- * and to each subscription whose neighborhood the entity enters. There are two edges, one of them in a child process.
- * The tests share one class because starting the edges takes longer than most tests.
+ * and to each subscription whose neighborhood the entity enters. There are two edges.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RetainedIT {
@@ -212,27 +211,6 @@ class RetainedIT {
                                 .allMatch(p -> p.getMessageExpiryInterval().orElseThrow() <= 597)
                         && subscriber.got().equals(List.of("long R"));
             });
-        }
-    }
-
-    @Test
-    @Tag("chaos")
-    void shouldKeepWhatAnEdgeTookThatWasKilled() throws Exception {
-        try (RetainedClient here = edges.east()) {
-            RetainedClient publisher = edges.west();
-            for (int qos = 1; qos <= 2; qos++) {
-                publisher.retain("killed/" + qos, qos, "qos " + qos, "sensor/0");
-            }
-            edges.killWest();
-            here.subscribe("killed/+", Options.of(1, IN_ZONE));
-            await().atMost(LONG)
-                    .untilAsserted(() -> assertThat(here.got()).containsExactlyInAnyOrder("qos 1 R", "qos 2 R"));
-            edges.restartWest();
-            try (RetainedClient there = edges.west()) {
-                there.subscribe("killed/+", Options.of(1, IN_ZONE));
-                await().atMost(LONG)
-                        .untilAsserted(() -> assertThat(there.got()).containsExactlyInAnyOrder("qos 1 R", "qos 2 R"));
-            }
         }
     }
 

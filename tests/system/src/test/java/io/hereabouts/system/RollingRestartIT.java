@@ -13,7 +13,6 @@ import io.hereabouts.testkit.process.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -32,20 +31,22 @@ class RollingRestartIT {
 
     @Test
     void shouldLoseAndDuplicateNothingAtQos2() throws Exception {
-        try (TwoEdges stack = new TwoEdges(directory, Duration.ofHours(1))) {
-            List<ChildProcess> edges = List.of(edge(stack, "a"), edge(stack, "b"));
-            HaProxy proxy = stack.add(
+        try (Cluster cluster = new Cluster(directory)) {
+            List<ChildProcess> edges = List.of(edge(cluster, "a"), edge(cluster, "b"));
+            cluster.startResolver(cluster.newWorld(Cluster.CITY));
+            cluster.startRouter();
+            HaProxy proxy = cluster.add(
                     HaProxy.start(HaProxy.Header.PROXY_V2, List.of(backend(edges.get(0)), backend(edges.get(1)))));
             proxy.awaitReadyBackends(2);
-            List<MqttTestClient> subscribers = List.of(client(stack, proxy, "one"), client(stack, proxy, "two"));
+            List<MqttTestClient> subscribers = List.of(client(cluster, proxy, "one"), client(cluster, proxy, "two"));
             subscribers.forEach(subscriber -> subscriber.subscribe("t", MqttQos.EXACTLY_ONCE));
-            MqttTestClient publisher = client(stack, proxy, "publisher");
+            MqttTestClient publisher = client(cluster, proxy, "publisher");
             AtomicBoolean restarting = new AtomicBoolean(true);
             CompletableFuture<Integer> sent = Background.supply(() -> publish(publisher, restarting));
 
             for (ChildProcess edge : edges) {
                 assertThat(edge.terminate(SOON)).isEqualTo(ChildProcess.SIGTERM_EXIT_CODE);
-                stack.add(edge.restart()).awaitReady();
+                cluster.add(edge.restart()).awaitReady();
                 proxy.awaitReadyBackends(2);
             }
             restarting.set(false);
@@ -70,26 +71,17 @@ class RollingRestartIT {
         return sent;
     }
 
-    private ChildProcess edge(TwoEdges stack, String id) {
-        return stack.add(ComponentMain.start(
-                "edge",
-                Map.of(
-                        "kafka.bootstrap-servers", stack.kafka.bootstrapServers(),
-                        "topics.prefix", stack.topics.prefix(),
-                        "topics.partitions", String.valueOf(stack.topics.partitions()),
-                        "mqtt.port", String.valueOf(Ports.free()),
-                        "mqtt.proxy-protocol", "true",
-                        "http.port", String.valueOf(Ports.free()),
-                        "edge.id", id,
-                        "data", directory.resolve(id).toString())));
+    private static ChildProcess edge(Cluster cluster, String id) {
+        return cluster.startEdgeProcess(
+                id, "mqtt.port=" + Ports.free(), "http.port=" + Ports.free(), "mqtt.proxy-protocol=true");
     }
 
     private static HaProxy.Backend backend(ChildProcess edge) throws InterruptedException {
         return HaProxy.Backend.checked(edge.port("mqtt"), edge.port("http"));
     }
 
-    private static MqttTestClient client(TwoEdges stack, HaProxy proxy, String id) {
-        MqttTestClient client = stack.add(
+    private static MqttTestClient client(Cluster cluster, HaProxy proxy, String id) {
+        MqttTestClient client = cluster.add(
                 MqttTestClient.builder(proxy.port(), id).reconnecting().build());
         client.resumeSession(3_600);
         return client;

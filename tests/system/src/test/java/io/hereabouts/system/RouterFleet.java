@@ -8,43 +8,33 @@ import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Http;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Router processes that share the partitions, each behind its own proxy to Kafka. */
 final class RouterFleet implements AutoCloseable {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
+    private final Cluster cluster;
     private final List<FaultProxy> proxies;
-    private final Map<String, String> settings;
+    private final Duration sessionTimeout;
     private final List<ChildProcess> running = new ArrayList<>();
 
-    private RouterFleet(List<FaultProxy> proxies, Map<String, String> settings) {
+    /** Starts one router for each proxy, and does not wait until the routers are ready. */
+    RouterFleet(Cluster cluster, List<FaultProxy> proxies, Duration sessionTimeout) {
+        this.cluster = cluster;
         this.proxies = proxies;
-        this.settings = Map.copyOf(settings);
-    }
-
-    /** Starts one router for each proxy, and waits until all are ready. */
-    static RouterFleet start(List<FaultProxy> proxies, Map<String, String> settings) throws Exception {
-        RouterFleet fleet = new RouterFleet(proxies, settings);
-        try {
-            for (int r = 0; r < proxies.size(); r++) {
-                fleet.running.add(fleet.launch(r));
-            }
-            fleet.awaitReady();
-            return fleet;
-        } catch (Exception | AssertionError e) {
-            fleet.close();
-            throw e;
+        this.sessionTimeout = sessionTimeout;
+        for (int router = 0; router < proxies.size(); router++) {
+            running.add(launch(router));
         }
     }
 
     private ChildProcess launch(int router) {
-        Map<String, String> own = new HashMap<>(settings);
-        own.put("kafka.bootstrap-servers", "127.0.0.1:" + proxies.get(router).port());
-        return ComponentMain.start("router", own);
+        return cluster.jvm(
+                        "router",
+                        "kafka.bootstrap-servers=127.0.0.1:" + proxy(router).port(),
+                        "router.commit-interval=200ms",
+                        "router.session-timeout=" + sessionTimeout.toSeconds() + "s")
+                .start();
     }
 
     int size() {
@@ -68,18 +58,27 @@ final class RouterFleet implements AutoCloseable {
     void awaitReady() throws Exception {
         for (ChildProcess router : running) {
             Http http = new Http(router.port("http"));
-            await().atMost(TIMEOUT).until(() -> http.status("/health/ready") == 200);
+            await().until(() -> http.status("/health/ready") == 200);
             assertThat(http.status("/health/live")).isEqualTo(200);
         }
+    }
+
+    /** Waits until a router owns partitions, so that a fault of this router interrupts deliveries. */
+    void awaitPartitions(int router) {
+        await().until(() -> metric(process(router), "hereabouts_router_partitions") > 0);
     }
 
     /** Returns the total number of pairs of neighborhood and entity in the routers' indexes. */
     double pairs() throws Exception {
         double pairs = 0;
         for (ChildProcess router : running) {
-            pairs += new Http(router.port("http")).metrics().getOrDefault("hereabouts_router_pairs", 0.0);
+            pairs += metric(router, "hereabouts_router_pairs");
         }
         return pairs;
+    }
+
+    private static double metric(ChildProcess router, String name) throws Exception {
+        return new Http(router.port("http")).metrics().getOrDefault(name, 0.0);
     }
 
     @Override

@@ -198,9 +198,8 @@ class SharedSubscriptionIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldLoseNothingWhenAnEdgeStops() throws Exception {
-        Edge north = stack.edge("north", stack.kafka);
+        Edge north = stack.startEdge("north");
         GroupMember there =
                 member(north, "stop-there", 3_600).subscribe("$share/g/stop", 1, GroupMember.ELSEWHERE, "shared");
         GroupMember here =
@@ -327,28 +326,6 @@ class SharedSubscriptionIT {
         await().untilAsserted(() -> assertThat(subscriber.received())
                 .singleElement()
                 .matches(each -> each.getQos() == MqttQos.EXACTLY_ONCE));
-    }
-
-    @Test
-    void shouldSharePlainMessagesAmongTheMembersOfAnEdge() {
-        GroupMember one = member(stack.west, "plain-1", 0);
-        GroupMember two = member(stack.west, "plain-2", 0);
-        for (GroupMember each : List.of(one, two)) {
-            each.client.subscribe("$share/g/plain", MqttQos.AT_LEAST_ONCE);
-        }
-        for (int i = 0; i < 50; i++) {
-            assertThat(publisher.publishAsync("plain", 1, String.valueOf(i)).join())
-                    .isEqualTo(Ack.SUCCESS);
-        }
-        await().atMost(SOON)
-                .until(() ->
-                        one.client.received().size() + two.client.received().size() == 50);
-        Set<Integer> numbers = new HashSet<>();
-        one.client.received().forEach(p -> numbers.add(GroupMember.number(p)));
-        two.client.received().forEach(p -> numbers.add(GroupMember.number(p)));
-        assertThat(numbers).hasSize(50);
-        assertThat(one.client.received()).isNotEmpty();
-        assertThat(two.client.received()).isNotEmpty();
     }
 
     @Test

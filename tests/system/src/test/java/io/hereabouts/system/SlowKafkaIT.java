@@ -4,39 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.FaultProxy;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -44,13 +41,13 @@ import org.junit.jupiter.api.io.TempDir;
  * timeout.
  */
 @Tag("chaos")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SlowKafkaIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
     private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration BELOW_TIMEOUT = Duration.ofMillis(400);
     private static final Duration BEYOND_TIMEOUT = PUBLISH_TIMEOUT.plusSeconds(2);
-    private static final Duration SOON = Duration.ofMinutes(1);
     private static final int QUOTA_EXCEEDED = 0x97;
     private static final int SOME = 50;
 
@@ -59,50 +56,50 @@ class SlowKafkaIT {
 
     private static final int FLOOD = 24;
 
-    @TempDir
-    Path directory;
-
     private final Started started = new Started();
-    private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+    private final Started clients = new Started();
     private final ProcessHealth health = EmbeddedStack.health();
-    private Fixture fixture;
 
-    /** A stack whose components all reach Kafka through the proxy. */
-    private record Fixture(FaultProxy proxy, int port, VerifyingSubscriber subscriber, Wiring wiring) {}
+    /** The proxy through which all components reach Kafka. */
+    private FaultProxy proxy;
+
+    private Cluster cluster;
+    private int port;
+    private VerifyingSubscriber subscriber;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        proxy = started.add(new RestartableKafka(directory.resolve("kafka"), 1))
+                .proxies()
+                .get(0);
+        cluster = started.add(new Cluster(directory, "127.0.0.1:" + proxy.port(), TopicCatalogue.withPartitions(2)));
+        StackSettings settings = cluster.settings("edge.publish-timeout=" + PUBLISH_TIMEOUT.toSeconds() + "s");
+        port = cluster.add(EmbeddedStack.launch(settings, cluster.meters, CITY.entities(), health, line -> {}))
+                .mqttPort();
+        subscriber = cluster.add(new VerifyingSubscriber(port, CITY));
+    }
 
     @BeforeEach
-    void start() throws Exception {
-        RestartableKafka kafka = started.add(new RestartableKafka(directory.resolve("kafka"), 1));
-        FaultProxy proxy = kafka.proxies().get(0);
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "kafka.bootstrap-servers",
-                        "127.0.0.1:" + proxy.port(),
-                        "edge.publish-timeout",
-                        PUBLISH_TIMEOUT.toSeconds() + "s",
-                        "mqtt.port",
-                        "0",
-                        "data",
-                        directory.toString()),
-                Map.of());
-        EmbeddedStack stack = started.add(EmbeddedStack.launch(settings, metrics, CITY.entities(), health, line -> {}));
-        fixture = new Fixture(
-                proxy, stack.mqttPort(), started.add(new VerifyingSubscriber(stack.mqttPort(), CITY)), stack.wiring());
-        await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
+    void awaitReady() {
+        await().until(() -> NotReady.reasons(health).isEmpty());
     }
 
     @AfterEach
+    void restoreKafka() {
+        proxy.restore();
+        clients.close();
+    }
+
+    @AfterAll
     void stop() {
-        fixture.proxy().restore();
         started.close();
     }
 
     @Test
     void shouldAcknowledgeLateAndDeliverEverythingWhileKafkaIsSlow() {
-        VerifyingSubscriber subscriber = fixture.subscriber();
-        MqttTestClient publisher = started.add(MqttTestClient.connected(fixture.port(), "publisher"));
-        fixture.proxy().delay(BELOW_TIMEOUT);
+        MqttTestClient publisher = clients.add(MqttTestClient.connected(port, "publisher"));
+        double failures = failures();
+        proxy.delay(BELOW_TIMEOUT);
 
         for (int i = 0; i < 3; i++) {
             long start = System.nanoTime();
@@ -119,8 +116,7 @@ class SlowKafkaIT {
         assertThat(NotReady.reasons(health)).isEmpty();
         assertThat(publisher.isConnected()).as("never disconnected").isTrue();
         assertThat(subscriber.isConnected()).as("never disconnected").isTrue();
-        assertThat(counted("hereabouts.edge.refused")).isZero();
-        assertThat(counted("hereabouts.edge.dropped")).isZero();
+        assertThat(failures()).isEqualTo(failures);
         subscriber.verify();
     }
 
@@ -128,40 +124,39 @@ class SlowKafkaIT {
     void shouldKeepRoutingWhenKafkaIsSlowToReportAMissingTopic() throws Exception {
         Interest interest = new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse("#"), EdgeId.of("gone"));
         // The delay counts twice, because the router sends two requests to find out that the Kafka topic is missing.
-        fixture.proxy().delay(Duration.ofMillis(1_500));
-        try (KafkaProducer<byte[], byte[]> edge =
-                new KafkaProducer<>(fixture.wiring().kafka().producer("gone"))) {
+        proxy.delay(Duration.ofMillis(1_500));
+        try (KafkaProducer<byte[], byte[]> edge = new KafkaProducer<>(cluster.kafka.producer("gone"))) {
             edge.send(new ProducerRecord<>(
-                            fixture.wiring().topics().interests(),
-                            Partitions.partitionOf(interest.neighborhood(), 12),
+                            cluster.topics.interests(),
+                            Partitions.partitionOf(interest.neighborhood(), cluster.topics.partitions()),
                             Keys.interest(interest),
                             Framing.encode(new InterestRequest("", 1L))))
                     .get();
         }
 
-        await().atMost(SOON)
-                .until(() -> counted("hereabouts.router.dropped") + counted("hereabouts.router.threads.died") > 0);
-        assertThat(counted("hereabouts.router.threads.died")).isZero();
-        fixture.proxy().restore();
-        MqttTestClient publisher = started.add(MqttTestClient.connected(fixture.port(), "publisher"));
-        assertThat(fixture.subscriber().publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
-        fixture.subscriber().verify();
+        await().until(() ->
+                cluster.count("hereabouts.router.dropped") + cluster.count("hereabouts.router.threads.died") > 0);
+        assertThat(cluster.count("hereabouts.router.threads.died")).isZero();
+        proxy.restore();
+        MqttTestClient publisher = clients.add(MqttTestClient.connected(port, "publisher"));
+        assertThat(subscriber.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
+        subscriber.verify();
     }
 
     @Test
     void shouldAcknowledgeNothingThatTimedOutAndRecover() {
-        VerifyingSubscriber subscriber = fixture.subscriber();
-        MqttTestClient publisher = started.add(MqttTestClient.connected(fixture.port(), "publisher"));
+        MqttTestClient publisher = clients.add(MqttTestClient.connected(port, "publisher"));
         for (int i = 0; i < SOME; i++) {
             assertThat(subscriber.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
         }
-        MqttTestClient flood = started.add(MqttTestClient.connected(fixture.port(), "flood"));
-        MqttTestClient exact = started.add(
-                MqttTestClient.builder(fixture.port(), "exact").reconnecting().build());
+        MqttTestClient flood = clients.add(MqttTestClient.connected(port, "flood"));
+        MqttTestClient exact =
+                clients.add(MqttTestClient.builder(port, "exact").reconnecting().build());
         exact.resumeSession(600);
-        MqttTestClient refused = started.add(MqttTestClient.connected(fixture.port(), "refused"));
+        MqttTestClient refused = clients.add(MqttTestClient.connected(port, "refused"));
 
-        fixture.proxy().delay(BEYOND_TIMEOUT);
+        double droppedBefore = droppedAtQos0();
+        proxy.delay(BEYOND_TIMEOUT);
         long start = System.nanoTime();
         CompletableFuture<Ack> held = subscriber.publish(publisher, "publisher");
         CompletableFuture<Ack> once = subscriber.publish(exact, "exact", 2, 100);
@@ -170,63 +165,62 @@ class SlowKafkaIT {
         }
 
         await().until(() ->
-                metrics.get("hereabouts.edge.publishers.paused").gauge().value() == 1);
+                cluster.meters.get("hereabouts.edge.publishers.paused").gauge().value() == 1);
         assertThat(held).as("the flood is paused before anything times out").isNotDone();
         Ack disconnected = held.join();
         assertThat(disconnected.code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(disconnected.reason()).contains("Kafka has not acknowledged");
         assertThat(publisher.isConnected()).isFalse();
         assertThat(System.nanoTime() - start).as("held").isGreaterThanOrEqualTo(PUBLISH_TIMEOUT.toNanos());
-        await().atMost(SOON).until(() -> dropped("kafka") + dropped("refused") == FLOOD);
-        assertRefused(subscriber, refused, "refused");
+        await().until(() -> droppedAtQos0() - droppedBefore == FLOOD);
+        assertRefused(refused, "refused");
 
-        fixture.proxy().restore();
+        proxy.restore();
         assertThat(once.join()).as("QoS 2 is written however long it takes").isEqualTo(Ack.SUCCESS);
         int acknowledged = subscriber.acknowledged();
-        await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
-        MqttTestClient next = started.add(MqttTestClient.connected(fixture.port(), "next"));
+        await().until(() -> NotReady.reasons(health).isEmpty());
+        MqttTestClient next = clients.add(MqttTestClient.connected(port, "next"));
         assertThat(subscriber.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
         assertThat(subscriber.publish(exact, "exact", 2, 100).join()).isEqualTo(Ack.SUCCESS);
         assertThat(subscriber.acknowledged()).isEqualTo(acknowledged + 2);
         subscriber.verify();
         assertThat(FLOOD - subscriber.receivedAtQos0())
                 .as("what did not come is counted")
-                .isLessThanOrEqualTo((int) (dropped("kafka") + dropped("refused")));
+                .isLessThanOrEqualTo((int) (droppedAtQos0() - droppedBefore));
     }
 
     @Test
     void shouldAcknowledgeNothingWhileKafkaIsUnreachableAndRecover() {
-        MqttTestClient exact = started.add(
-                MqttTestClient.builder(fixture.port(), "exact").reconnecting().build());
+        MqttTestClient exact =
+                clients.add(MqttTestClient.builder(port, "exact").reconnecting().build());
         exact.resumeSession(600);
-        assertOutageAndRecovery(exact, fixture.proxy()::blackhole);
-        assertOutageAndRecovery(exact, fixture.proxy()::cut);
+        assertOutageAndRecovery(exact, proxy::blackhole);
+        assertOutageAndRecovery(exact, proxy::cut);
     }
 
     private void assertOutageAndRecovery(MqttTestClient exact, Runnable cutOff) {
-        VerifyingSubscriber subscriber = fixture.subscriber();
-        MqttTestClient publisher = started.add(MqttTestClient.connected(fixture.port(), "publisher"));
+        MqttTestClient publisher = clients.add(MqttTestClient.connected(port, "publisher"));
         assertThat(subscriber.publish(publisher, "publisher").join()).isEqualTo(Ack.SUCCESS);
-        MqttTestClient refused = started.add(MqttTestClient.connected(fixture.port(), "refused"));
+        MqttTestClient refused = clients.add(MqttTestClient.connected(port, "refused"));
 
         cutOff.run();
         CompletableFuture<Ack> once = subscriber.publish(exact, "exact", 2, 100);
         assertThat(subscriber.publish(publisher, "publisher").join().code()).isEqualTo(QUOTA_EXCEEDED);
-        await().atMost(SOON).until(() -> NotReady.reasons(health).stream()
-                .anyMatch(reason -> reason.startsWith("edge: Kafka does not answer")));
-        assertRefused(subscriber, refused, "refused");
+        await().until(() ->
+                NotReady.reasons(health).stream().anyMatch(reason -> reason.startsWith("edge: Kafka does not answer")));
+        assertRefused(refused, "refused");
         assertThat(once).as("QoS 2 waits for Kafka").isNotDone();
 
-        fixture.proxy().restore();
+        proxy.restore();
         assertThat(once.join()).isEqualTo(Ack.SUCCESS);
-        await().atMost(SOON).until(() -> NotReady.reasons(health).isEmpty());
-        MqttTestClient next = started.add(MqttTestClient.connected(fixture.port(), "next"));
+        await().until(() -> NotReady.reasons(health).isEmpty());
+        MqttTestClient next = clients.add(MqttTestClient.connected(port, "next"));
         assertThat(subscriber.publish(next, "next").join()).isEqualTo(Ack.SUCCESS);
         subscriber.verify();
     }
 
-    private void assertRefused(VerifyingSubscriber subscriber, MqttTestClient client, String name) {
-        assertThat(MqttTestClient.create(fixture.port(), "new").tryConnect()).isEqualTo(0x88);
+    private void assertRefused(MqttTestClient client, String name) {
+        assertThat(MqttTestClient.create(port, "new").tryConnect()).isEqualTo(0x88);
         Ack ack = subscriber.publish(client, name).join();
         assertThat(ack.code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(ack.reason()).contains("Kafka does not answer");
@@ -239,14 +233,14 @@ class SlowKafkaIT {
     }
 
     private double dropped(String reason) {
-        return sum(metrics.find("hereabouts.edge.dropped").tags("qos", "0", "reason", reason).counters().stream());
+        return cluster.count("hereabouts.edge.dropped", "qos", "0", "reason", reason);
     }
 
-    private double counted(String name) {
-        return sum(metrics.find(name).counters().stream());
+    private double droppedAtQos0() {
+        return dropped("kafka") + dropped("refused");
     }
 
-    private static double sum(Stream<Counter> counters) {
-        return counters.mapToDouble(Counter::count).sum();
+    private double failures() {
+        return cluster.count("hereabouts.edge.refused") + cluster.count("hereabouts.edge.dropped");
     }
 }

@@ -8,17 +8,21 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.bridge.Edge;
 import io.hereabouts.cli.expansion.PartitionExpansion;
+import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -28,30 +32,45 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests tracker processes on a world model in PostGIS through kills, outages and a partition expansion. */
-@Tag("chaos")
+/** Tests the tracker through kills, outages and a partition expansion. */
 class TrackerFailoverIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /** The time of the silence rule. It is shorter than the 10 s for which a killed tracker keeps its partitions. */
+    private static final Duration SILENCE = Duration.ofSeconds(8);
+
+    private static final String VANS =
+            """
+            collections: {depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50, detect: 'enter,exit'}}
+            silence: {vans: {topic: 'fleet/watched', after: %d}}
+            """
+                    .formatted(SILENCE.toSeconds());
+
+    private static final PhysicalEntity DEPOT = new PhysicalEntity(
+            EntityId.of("depot/1"),
+            GeometryCodec.readWkt("POINT (11.5 48.1)"),
+            new TreeSet<>(Set.of(Category.of("depot"))));
+    private static final String AT_THE_DEPOT = "geo:48.1,11.5";
+    private static final String AWAY = "geo:48.2,11.5";
 
     private static final String AUSTIN =
             """
@@ -79,58 +98,148 @@ class TrackerFailoverIT {
             ORDER BY n, word DESC, id COLLATE "C"
             """;
 
-    private final Started started = new Started();
     private final TrackerEvents events = new TrackerEvents();
-    private final TestPostgis.Database database = TestPostgis.shared().newDatabase();
-    private final Map<String, String> settings = new HashMap<>();
 
     @TempDir
     Path directory;
 
+    private Cluster cluster;
+    private EmbeddedStack stack;
+    private MqttTestClient gateway;
+    private String[] settings = {};
+
     @AfterEach
     void stop() {
-        started.close();
+        cluster.close();
     }
 
-    /** Starts everything but a tracker, and subscribes to all events. */
-    private EmbeddedStack startStack(String trackerFile, List<PhysicalEntity> world) throws Exception {
-        settings.putAll(Map.of(
-                "data",
-                directory.resolve("stack").toString(),
-                "kafka.port",
-                "0",
-                "mqtt.port",
-                "0",
-                "console.port",
-                "0",
-                "topics.partitions",
-                "4",
-                "world.kind",
-                "postgis",
-                "world.postgis.url",
-                database.url(),
-                "world.postgis.user",
-                database.user(),
-                "world.postgis.password",
-                database.password(),
-                "tracker.file",
-                Files.writeString(directory.resolve("tracker.yaml"), trackerFile)
-                        .toString()));
-        EmbeddedStack stack = started.add(EmbeddedStack.launch(
-                Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry(), world));
-        settings.put("kafka.bootstrap-servers", stack.kafkaServers());
-        started.add(MqttTestClient.connected(stack.mqttPort(), "office", events))
+    @BeforeEach
+    void createTopics() throws Exception {
+        cluster = new Cluster(directory, 2);
+    }
+
+    /**
+     * Starts everything but a tracker, and subscribes to all events. The edge of this stack advertises no address, so
+     * its heartbeats do not advance the tracker's timers.
+     */
+    private void startStack(String trackerFile, List<PhysicalEntity> world, String... more) throws Exception {
+        Path file = Files.writeString(directory.resolve("tracker.yaml"), trackerFile);
+        settings = Stream.concat(Stream.of("tracker.file=" + file), Stream.of(more))
+                .toArray(String[]::new);
+        stack = cluster.startStack(world, settings);
+        cluster.add(MqttTestClient.connected(stack.mqttPort(), "office", events))
                 .subscribe("$hereabouts/events/#", AT_LEAST_ONCE);
-        return stack;
+        gateway = cluster.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
     }
 
-    private ChildProcess start(String component, String name) throws InterruptedException {
-        settings.put("data", directory.resolve(name).toString());
-        return started.add(ComponentMain.start(component, settings)).awaitReady();
+    /** Starts an edge whose heartbeats advance the tracker's timers. */
+    private Edge startTimers() throws Exception {
+        OpsEndpoint endpoint =
+                cluster.add(OpsEndpoint.open(Settings.opsAddress(cluster.settings()), new ProcessHealth(List.of())));
+        Edge edge = cluster.startEdge("timers", config -> config.heartbeat(Duration.ofMillis(500)));
+        edge.serve(endpoint);
+        return edge;
     }
 
-    private static double trackedEntities(ChildProcess tracker) throws Exception {
-        return new Http(tracker.port("http")).metrics().getOrDefault("hereabouts_tracker_entities", 0.0);
+    private void publish(String topic, String van, String location) {
+        gateway.publish(topic, AT_LEAST_ONCE, "", "entity", van, "location", location);
+    }
+
+    private Map<String, List<String>> eventsByVan() {
+        return events.byEntity(event -> event.path("event").asText());
+    }
+
+    /**
+     * Vans enter and leave the depot all the time, and one van stops publishing while no tracker runs. The second
+     * tracker finds the state directory of the killed one.
+     */
+    @Test
+    void shouldReportEachEventOnceAndNoFalseSilenceThroughAKill() throws Exception {
+        startStack(VANS, List.of(DEPOT));
+        ChildProcess victim = cluster.add(cluster.jvm("tracker", settings).start());
+        startTimers();
+        victim.awaitReady();
+        List<String> vans = List.of("van/1", "van/2", "van/3", "van/4");
+        AtomicBoolean driving = new AtomicBoolean(true);
+        CompletableFuture<List<String>> trip = Background.supply(() -> drive(vans, driving));
+        events.awaitAtLeast(10 * vans.size());
+
+        victim.kill();
+        publish("fleet/watched", "van/stops", AWAY);
+        stack.startTracker(cluster.meters);
+
+        await().until(() -> eventsByVan().containsKey("van/stops"));
+        driving.set(false);
+        List<String> expected = trip.join();
+        // The vans do become silent after their trip, so later events are ignored.
+        await().untilAsserted(() -> assertThat(vans)
+                .allSatisfy(van -> assertThat(eventsByVan().get(van)).startsWith(expected.toArray(String[]::new))));
+        assertThat(eventsByVan()).containsEntry("van/stops", List.of("silent"));
+    }
+
+    /** Moves the vans in and out of the depot, and returns the events that each van must cause. */
+    private List<String> drive(List<String> vans, AtomicBoolean driving) {
+        List<String> expected = new ArrayList<>();
+        while (driving.get()) {
+            boolean enters = expected.size() % 2 == 0;
+            vans.forEach(van -> publish("fleet/watched", van, enters ? AT_THE_DEPOT : AWAY));
+            expected.add(enters ? "enter" : "exit");
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+        }
+        return expected;
+    }
+
+    @Test
+    void shouldGiveADeviceTimeToReconnectAfterAnOutageOfAllEdges() throws Exception {
+        startStack(VANS, List.of(DEPOT));
+        stack.startTracker(cluster.meters);
+        Edge edge = startTimers();
+        publish("fleet/watched", "van/1", AWAY);
+
+        edge.close();
+        await().during(SILENCE.dividedBy(2)).until(() -> events.size() == 0);
+        long restart = System.nanoTime();
+        startTimers();
+
+        events.awaitAtLeast(1);
+        assertThat(Duration.ofNanos(System.nanoTime() - restart)).isGreaterThanOrEqualTo(SILENCE);
+        assertThat(eventsByVan()).isEqualTo(Map.of("van/1", List.of("silent")));
+    }
+
+    @Test
+    @Tag("chaos")
+    void shouldKeepVisitsAndTimersThroughAnExpansionWhileTheTrackerIsStopped() throws Exception {
+        startStack(VANS, List.of(DEPOT));
+        Component tracker = startTrackerComponent();
+        publish("fleet/watched", "van/1", AT_THE_DEPOT);
+        events.awaitAtLeast(1);
+        tracker.close();
+        publish("fleet/gps", "van/2", AT_THE_DEPOT);
+
+        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), Duration.ofSeconds(2), line -> {})) {
+            // An earlier step may time out too. The next attempt then resumes the expansion.
+            await().untilAsserted(
+                            () -> assertThatThrownBy(() -> expansion.to(3)).hasMessageContaining("start a tracker"));
+            assertThatThrownBy(expansion::abort).hasMessageContaining("can only be finished");
+        }
+        publish("fleet/gps", "van/2", AWAY);
+        startTrackerComponent();
+        expand();
+        startTimers();
+
+        events.awaitAtLeast(4);
+        assertThat(eventsByVan())
+                .isEqualTo(Map.of("van/1", List.of("enter", "silent"), "van/2", List.of("enter", "exit")));
+    }
+
+    private Component startTrackerComponent() throws Exception {
+        return cluster.add(Component.start(Component.Kind.TRACKER, cluster.settings(settings), waitsFor -> {}));
+    }
+
+    private void expand() throws Exception {
+        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), TIMEOUT, line -> {})) {
+            expansion.to(3);
+        }
     }
 
     @Test
@@ -145,39 +254,46 @@ class TrackerFailoverIT {
                     GeometryCodec.readWkt("POINT (" + Austin.lon(stop) + " " + Austin.lat(stop) + ")"),
                     new TreeSet<>(Set.of(Category.of("stop")))));
         }
-        List<String[]> positions = Austin.rows(austin.resolve("buses-2017-03-21.csv.gz")).stream()
-                .sorted(Comparator.comparing(row -> row[1]))
-                .toList();
-        loadIntoPostgis(sites, positions);
-        Map<String, List<String>> expected = rows(EXPECTED_EVENTS).stream()
+        List<String[]> positions = Austin.positions(austin);
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        loadIntoPostgis(database, sites, positions);
+        Map<String, List<String>> expected = rows(database, EXPECTED_EVENTS).stream()
                 .collect(Collectors.groupingBy(row -> row[0], Collectors.mapping(row -> row[1], Collectors.toList())));
         int total = expected.values().stream().mapToInt(List::size).sum();
-        assertThat(total).isGreaterThan(40_000);
+        assertThat(total).isGreaterThan(positions.size() / 2);
 
-        EmbeddedStack stack = startStack(AUSTIN, sites);
+        startStack(
+                AUSTIN,
+                sites,
+                "world.kind=postgis",
+                "world.postgis.url=" + database.url(),
+                "world.postgis.user=" + database.user(),
+                "world.postgis.password=" + database.password());
         ApiClient api =
                 new ApiClient(stack.startConsole(new SimpleMeterRegistry()).url(), "Accept", "*/*");
-        ChildProcess victim = start("tracker", "victim");
-        ChildProcess survivor = start("tracker", "survivor");
+        ChildProcess victim = cluster.add(cluster.jvm("tracker", settings)
+                .arguments("data=" + directory.resolve("victim"))
+                .start());
+        stack.startTracker(cluster.meters);
+        Http victimsEndpoint = new Http(victim.port("http"));
         int tenth = positions.size() / 10;
-        replay(stack, positions.subList(0, tenth)).join();
-        await().atMost(TIMEOUT).until(() -> trackedEntities(victim) > 0 && trackedEntities(survivor) > 0);
+        replay(positions.subList(0, tenth)).join();
+        await().atMost(TIMEOUT)
+                .until(() -> victimsEndpoint.metrics().getOrDefault("hereabouts_tracker_entities", 0.0) > 0);
 
         int beforeKill = events.size();
-        CompletableFuture<Void> second = replay(stack, positions.subList(tenth, 5 * tenth));
+        CompletableFuture<Void> second = replay(positions.subList(tenth, 5 * tenth));
         events.awaitAtLeast(beforeKill + total / 10);
         victim.kill();
         second.join();
         // The killed tracker's partitions still have a backlog when the expansion begins.
-        CompletableFuture<Void> third = replay(stack, positions.subList(5 * tenth, 7 * tenth));
-        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), TIMEOUT, line -> {})) {
-            expansion.to(7);
-        }
+        CompletableFuture<Void> third = replay(positions.subList(5 * tenth, 7 * tenth));
+        expand();
         third.join();
-        replay(stack, positions.subList(7 * tenth, positions.size())).join();
+        replay(positions.subList(7 * tenth, positions.size())).join();
         events.awaitAtLeast(total);
 
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertStateAgreesWithPostgis(api));
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertStateAgreesWithPostgis(api, database));
         assertThat(events.byEntity(event -> String.join(
                         " ",
                         String.valueOf(
@@ -187,12 +303,12 @@ class TrackerFailoverIT {
                 .isEqualTo(expected);
     }
 
-    private CompletableFuture<Void> replay(EmbeddedStack stack, List<String[]> rows) throws Exception {
-        return Austin.replay(rows, 0, stack.wiring().kafka(), stack.wiring().topics(), directory);
+    private CompletableFuture<Void> replay(List<String[]> rows) throws Exception {
+        return Austin.replay(rows, 0, cluster.kafka, cluster.topics, directory);
     }
 
     /** Creates the tables {@code site}, {@code fix} without the positions at 0,0, and {@code last_fix}. */
-    private void loadIntoPostgis(List<PhysicalEntity> sites, List<String[]> positions) {
+    private void loadIntoPostgis(TestPostgis.Database database, List<PhysicalEntity> sites, List<String[]> positions) {
         String siteRows = sites.stream()
                 .map(site -> "('%s', 'SRID=4326;%s'::geometry)"
                         .formatted(site.id(), GeometryCodec.writeWkt(site.geometry())))
@@ -216,11 +332,11 @@ class TrackerFailoverIT {
                         .formatted(siteRows, fixRows));
     }
 
-    private List<String[]> rows(String query) {
+    private static List<String[]> rows(TestPostgis.Database database, String query) {
         return database.sql(query).lines().map(line -> line.split("\\|", -1)).toList();
     }
 
-    private void assertStateAgreesWithPostgis(ApiClient api) throws Exception {
+    private void assertStateAgreesWithPostgis(ApiClient api, TestPostgis.Database database) throws Exception {
         String center = "ST_Point(-97.7431, 30.2672, 4326)::geography";
         Map<String, String> conditions = new HashMap<>(
                 Map.of("CIRCLE (-97.7431 30.2672, 3000)", "ST_DWithin(at::geography, " + center + ", 3000)"));
@@ -237,8 +353,10 @@ class TrackerFailoverIT {
                                     .lines()
                                     .toList());
         }
-        List<String[]> nearest = rows("SELECT bus, ST_Distance(at::geography, " + center
-                + ") AS metres FROM last_fix ORDER BY metres, bus COLLATE \"C\"");
+        List<String[]> nearest = rows(
+                database,
+                "SELECT bus, ST_Distance(at::geography, " + center
+                        + ") AS metres FROM last_fix ORDER BY metres, bus COLLATE \"C\"");
         List<JsonNode> found = features(api, "near=-97.7431,30.2672");
         assertThat(found).hasSameSizeAs(nearest);
         for (int i = 0; i < found.size(); i++) {
@@ -253,84 +371,5 @@ class TrackerFailoverIT {
                 .path("features")
                 .valueStream()
                 .toList();
-    }
-
-    @Test
-    void shouldKeepVisitsAndTimersThroughAnExpansionWhileTheTrackerIsStopped() throws Exception {
-        PhysicalEntity depot = new PhysicalEntity(
-                EntityId.of("depot/1"),
-                GeometryCodec.readWkt("POINT (11.5 48.1)"),
-                new TreeSet<>(Set.of(Category.of("depot"))));
-        EmbeddedStack stack = startStack(
-                """
-                collections: {depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50}}
-                silence: {vans: {topic: 'fleet/watched', after: 1}}
-                """,
-                List.of(depot));
-        MqttTestClient gateway = started.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
-        ChildProcess tracker = start("tracker", "tracker");
-        gateway.publish("fleet/watched", AT_LEAST_ONCE, "", "entity", "van/1", "location", "geo:48.1,11.5");
-        events.awaitAtLeast(1);
-        tracker.terminate(TIMEOUT);
-        gateway.publish("fleet/gps", AT_LEAST_ONCE, "", "entity", "van/2", "location", "geo:48.1,11.5");
-
-        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), Duration.ofSeconds(25), line -> {})) {
-            assertThatThrownBy(() -> expansion.to(7)).hasMessageContaining("start a tracker");
-            assertThatThrownBy(expansion::abort).hasMessageContaining("can only be finished");
-        }
-        gateway.publish("fleet/gps", AT_LEAST_ONCE, "", "entity", "van/2", "location", "geo:48.2,11.5");
-        start("tracker", "tracker");
-        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), TIMEOUT, line -> {})) {
-            expansion.to(7);
-        }
-        // Timers begin to run only now, because the edge of the embedded stack advertises no address.
-        start("edge", "edge");
-
-        events.awaitAtLeast(4);
-        assertThat(events.byEntity(event -> event.path("event").asText()))
-                .isEqualTo(Map.of("van/1", List.of("enter", "silent"), "van/2", List.of("enter", "exit")));
-    }
-
-    /**
-     * The edge of the embedded stack serves only the subscriber. It advertises no address, so the tracker ignores its
-     * heartbeats. Stopping the other edge therefore counts as an outage of all edges.
-     */
-    @Test
-    void shouldMakeNobodySilentWhoGoesOnPublishingAfterAnOutage() throws Exception {
-        EmbeddedStack stack = startStack("silence: {vans: {topic: 'fleet/#', after: 8}}", List.of());
-        MqttTestClient dispatcher = started.add(MqttTestClient.connected(stack.mqttPort(), "dispatcher"));
-        dispatcher.subscribe("fleet/steady", AT_LEAST_ONCE);
-        ChildProcess tracker = start("tracker", "tracker");
-        ChildProcess edge = start("edge", "edge");
-        var gateway = new AtomicReference<>(started.add(MqttTestClient.connected(edge.port("mqtt"), "gateway")));
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        started.add(timer::shutdownNow);
-        var unused = timer.scheduleAtFixedRate(
-                () -> {
-                    var unusedAck = gateway.get().publishAsync("fleet/steady", 1, "{}", "van/steady");
-                },
-                0,
-                1,
-                TimeUnit.SECONDS);
-        await().atMost(TIMEOUT).until(() -> trackedEntities(tracker) == 1);
-
-        // Twenty deliveries take longer than the silence rule's time. They also show that routing does not wait for the
-        // tracker.
-        tracker.kill();
-        int delivered = dispatcher.received().size();
-        gateway.get().publish("fleet/1", AT_LEAST_ONCE, "{}", "entity", "van/stops-without-tracker");
-        await().atMost(Duration.ofSeconds(40)).until(() -> dispatcher.received().size() >= delivered + 20);
-        start("tracker", "tracker");
-        events.awaitAtLeast(1);
-
-        gateway.get().publish("fleet/2", AT_LEAST_ONCE, "{}", "entity", "van/stops-with-the-edge");
-        edge.kill();
-        await().during(Duration.ofSeconds(20)).atMost(TIMEOUT).until(() -> events.size() == 1);
-        gateway.set(started.add(MqttTestClient.connected(start("edge", "edge").port("mqtt"), "gateway")));
-        events.awaitAtLeast(2);
-
-        assertThat(events.byEntity(event -> event.path("event").asText()))
-                .isEqualTo(Map.of(
-                        "van/stops-without-tracker", List.of("silent"), "van/stops-with-the-edge", List.of("silent")));
     }
 }

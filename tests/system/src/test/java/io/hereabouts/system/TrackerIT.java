@@ -17,7 +17,6 @@ import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.ops.Health;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
@@ -33,7 +32,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -86,10 +84,10 @@ class TrackerIT {
 
     private static final int MAX_ENTITIES = 100;
 
-    private final Started started = new Started();
     private final Random random = new Random(55);
     private final List<PhysicalEntity> sites = new ArrayList<>();
     private final TrackerEvents vanEvents = new TrackerEvents();
+    private Cluster cluster;
     private Path file;
     private MeterRegistry metrics;
     private EmbeddedStack stack;
@@ -109,35 +107,27 @@ class TrackerIT {
         }
         file = Files.writeString(directory.resolve("tracker.yaml"), FILE);
         Path security = Files.writeString(directory.resolve("security.yaml"), SECURITY);
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "data", directory.resolve("data").toString(),
-                        "kafka.port", "0",
-                        "mqtt.port", "0",
-                        "http.port", "0",
-                        "console.port", "0",
-                        "topics.partitions", "2",
-                        "security.reload", "100ms",
-                        "security.file", security.toString(),
-                        "tracker.max-entities", String.valueOf(MAX_ENTITIES),
-                        "tracker.file", file.toString()),
-                Map.of());
+        cluster = new Cluster(directory, 2);
+        StackSettings settings = cluster.settings(
+                "security.reload=100ms",
+                "security.file=" + security,
+                "tracker.max-entities=" + MAX_ENTITIES,
+                "tracker.file=" + file);
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
-        OpsEndpoint endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
+        OpsEndpoint endpoint = cluster.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
         metrics = endpoint.metrics();
         List<PhysicalEntity> world = Stream.concat(sites.stream(), Stream.of(entity("depot/1", "POINT (11.5 48.1)")))
                 .toList();
-        stack = started.add(EmbeddedStack.launch(settings, metrics, world, health, line -> {}));
+        stack = cluster.add(EmbeddedStack.launch(settings, metrics, world, health, line -> {}));
         stack.serve(endpoint);
         assertThat(notReady(health)).contains("tracker", "console");
         stack.startTracker(metrics);
         api = new ApiClient(stack.startConsole(metrics).url(), "Content-Type", "application/json");
         assertThat(notReady(health)).doesNotContain("console");
-        gateway = started.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
+        gateway = cluster.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
 
         // The van parks now, so that its timers run during the other tests.
-        MqttTestClient office = started.add(MqttTestClient.connected(stack.mqttPort(), "office", vanEvents));
+        MqttTestClient office = cluster.add(MqttTestClient.connected(stack.mqttPort(), "office", vanEvents));
         office.subscribe("$hereabouts/events/depots/+/depot/1", AT_LEAST_ONCE);
         office.subscribe("$hereabouts/events/vans/#", AT_LEAST_ONCE);
         gateway.publish("fleet/7", AT_LEAST_ONCE, "{\"fuel\": 40}", "entity", "van/7", "location", "geo:48.1,11.5");
@@ -145,7 +135,7 @@ class TrackerIT {
 
     @AfterAll
     void stop() {
-        started.close();
+        cluster.close();
     }
 
     private static PhysicalEntity entity(String id, String wkt) {
@@ -159,10 +149,10 @@ class TrackerIT {
     @Order(1)
     void shouldGiveTheSameEventsAsDetectForRandomWalks() throws Exception {
         TrackerEvents tracked = new TrackerEvents();
-        MqttTestClient ofCollections = started.add(MqttTestClient.connected(stack.mqttPort(), "collections", tracked));
+        MqttTestClient ofCollections = cluster.add(MqttTestClient.connected(stack.mqttPort(), "collections", tracked));
         ofCollections.subscribe("$hereabouts/events/stops/#", AT_LEAST_ONCE);
         ofCollections.subscribe("$hereabouts/events/zones/#", AT_LEAST_ONCE);
-        MqttTestClient detecting = started.add(MqttTestClient.connected(stack.mqttPort(), "detect"));
+        MqttTestClient detecting = cluster.add(MqttTestClient.connected(stack.mqttPort(), "detect"));
         for (PhysicalEntity site : sites) {
             String wkt = GeometryCodec.writeWkt(site.geometry());
             String geofence =
@@ -243,7 +233,7 @@ class TrackerIT {
     @Order(3)
     void shouldReportAVanThatParksSleepsAndLeaves() throws Exception {
         vanEvents.awaitAtLeast(3);
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             JsonNode van = api.expect(200, "GET", "state/van%2F7", "");
             assertThat(van.toString()).contains("[11.5,48.1]", "depot/1", "\"vans\"", "fuel");
         });
@@ -268,16 +258,14 @@ class TrackerIT {
     @Test
     @Order(5)
     void shouldForgetAnEntity() throws Exception {
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 200);
-        await().atMost(Duration.ofSeconds(30)).until(() -> !api.expect(200, "GET", "events?entity=walker%2F0", "")
+        await().until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 200);
+        await().until(() -> !api.expect(200, "GET", "events?entity=walker%2F0", "")
                 .path("events")
                 .isEmpty());
 
         assertThat(api.send("DELETE", "state/walker%2F0", "").statusCode()).isBetween(200, 204);
 
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 404);
+        await().until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 404);
         assertThat(api.expect(200, "GET", "events?entity=walker%2F0", "").path("events"))
                 .isEmpty();
     }
@@ -285,7 +273,7 @@ class TrackerIT {
     @Test
     @Order(9)
     void shouldAdmitOthersAndAlarmTheOperatorWhenOneUserFloodsTheTracker() throws Exception {
-        MqttTestClient flood = started.add(MqttTestClient.builder(stack.mqttPort(), "flood")
+        MqttTestClient flood = cluster.add(MqttTestClient.builder(stack.mqttPort(), "flood")
                 .credentials("gw", "secret")
                 .build()
                 .connect());
@@ -294,17 +282,15 @@ class TrackerIT {
                 .toList()
                 .forEach(CompletableFuture::join);
         String refusal = "The tracker ignores new entities of user gw";
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(warnings()).contains(refusal));
+        await().untilAsserted(() -> assertThat(warnings()).contains(refusal));
         assertThat(metrics.get("hereabouts.tracker.full").gauge().value()).isOne();
         assertThat(doctor()).containsPattern("(?m)^FAILED +tracker +" + refusal + ".* such as gw/");
 
         gateway.publish("fleet/9", AT_LEAST_ONCE, "{}", "entity", "van/9", "location", "geo:48.1,11.5");
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> api.send("GET", "state/van%2F9", "").statusCode() == 200);
+        await().until(() -> api.send("GET", "state/van%2F9", "").statusCode() == 200);
 
         api.expect(200, "POST", "state/forget", "{'prefix': 'gw/'}");
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(api.expect(200, "GET", "state", "").findValuesAsText("id"))
                     .contains("van/9")
                     .noneMatch(id -> id.startsWith("gw/"));
@@ -322,7 +308,10 @@ class TrackerIT {
         new CommandLine(command)
                 .setOut(new PrintWriter(out, true))
                 .parseArgs(
-                        "--kafka=" + stack.kafkaServers(), "--set=topics.partitions=2", "--port=" + stack.mqttPort());
+                        "--kafka=" + stack.kafkaServers(),
+                        "--set=topics.prefix=" + cluster.topics.prefix(),
+                        "--set=topics.partitions=2",
+                        "--port=" + stack.mqttPort());
         assertThat(command.call()).isOne();
         return out.toString();
     }

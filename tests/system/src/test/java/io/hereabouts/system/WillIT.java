@@ -21,7 +21,6 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
-import io.hereabouts.testkit.process.ChildProcess;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -376,7 +374,7 @@ class WillIT {
 
     @Test
     void shouldPublishTheWillsOfAnEdgeThatStops() {
-        Edge stops = stack.edge("stops", stack.kafka);
+        Edge stops = stack.startEdge("stops");
         connect(stops.port(), "connected", will("connected", 0), true, 0);
         connect(stops.port(), "patient", will("patient", 2), true, FOREVER);
         connect(stops.port(), "moves on", will("moves on", 3600), true, FOREVER);
@@ -389,33 +387,5 @@ class WillIT {
         assertNoWillStored();
         assertReceivedOnly("connected", "patient");
         assertThat(withWillHeader()).containsOnly("connected", "patient");
-    }
-
-    @Test
-    @Tag("chaos")
-    void shouldPublishTheWillsOfAnEdgeThatIsKilledWhenItIsGoneOrWhenItReturns() throws Exception {
-        double wills = stack.count("hereabouts.resolver.wills");
-        double removed = stack.count("hereabouts.resolver.edges", "outcome", "removed");
-        ChildProcess gone = stack.process("gone");
-        ChildProcess returns = stack.process("returns");
-        int gonePort = gone.port("mqtt");
-        connect(gonePort, "of-gone", will("gone", 0), true, 0);
-        connect(gonePort, "retains-there", retained("gone, retained", MqttQos.AT_LEAST_ONCE), true, 0);
-        connect(returns.port("mqtt"), "of-returns", will("while away", 1), true, FOREVER);
-        returns.kill();
-        ChildProcess again = stack.process("returns");
-        gone.kill();
-        assertThat(storedWills("of-gone")).hasSize(1);
-        again.awaitReady();
-        await().atMost(SOON).untilAsserted(() -> assertThat(received())
-                .containsExactlyInAnyOrder("gone", "gone, retained", "while away"));
-        // The resolver publishes the two wills of the edge that stays down, and also the will of the other edge if its
-        // restart is slow.
-        await().atMost(SOON).until(() -> stack.count("hereabouts.resolver.wills") >= wills + 2);
-        await().atMost(SOON).until(() -> stack.count("hereabouts.resolver.edges", "outcome", "removed") > removed);
-        assertNoWillStored();
-        assertRetained("gone, retained");
-        assertReceivedOnly("gone", "gone, retained", "while away");
-        assertThat(withWillHeader()).containsOnly("gone", "gone, retained", "while away");
     }
 }

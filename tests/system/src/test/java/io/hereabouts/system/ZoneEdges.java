@@ -5,20 +5,12 @@ import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.testkit.kafka.TestKafka;
-import io.hereabouts.testkit.process.ChildProcess;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.locationtech.jts.geom.Coordinate;
@@ -26,9 +18,8 @@ import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.GeometryFactory;
 
 /**
- * A stack with the edge east in this process and the edge west in a child process. The world has a zone that contains
- * the sensors {@code sensor/0}, {@code sensor/1} and so on. {@code sensor/out} is outside the zone, and at first so is
- * {@code sensor/mover}.
+ * A stack with the edges east and west. The world has a zone that contains the sensors {@code sensor/0},
+ * {@code sensor/1} and so on. {@code sensor/out} is outside the zone, and at first so is {@code sensor/mover}.
  */
 final class ZoneEdges implements AutoCloseable {
 
@@ -40,35 +31,20 @@ final class ZoneEdges implements AutoCloseable {
 
     private static final GeometryFactory GEOMETRY = new GeometryFactory();
 
-    private final Started started = new Started();
-    private final TestKafka broker = started.add(TestKafka.shared());
     private final AtomicInteger clients = new AtomicInteger();
-    private final Path westDirectory;
+    private final Cluster cluster;
     private final EmbeddedStack stack;
     private final WorldTarget world;
-    private ChildProcess west;
-    private int westPort;
+    private final int westPort;
 
     ZoneEdges(Path directory) throws Exception {
-        westDirectory = directory.resolve("west");
+        cluster = new Cluster(directory);
         try {
-            StackSettings settings = Settings.load(
-                    Optional.empty(),
-                    Map.of(
-                            "data",
-                            directory.resolve("all").toString(),
-                            "kafka.bootstrap-servers",
-                            broker.bootstrapServers(),
-                            "topics.prefix",
-                            broker.prefix(),
-                            "mqtt.port",
-                            "0"),
-                    Map.of());
-            stack = started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry(), entities()));
-            world = started.add(WorldTarget.open(settings, stack.wiring()));
-            west = startWest();
+            stack = cluster.startStack(entities());
+            world = cluster.add(WorldTarget.open(cluster.settings(), stack.wiring()));
+            westPort = cluster.startEdge("west").port();
         } catch (Exception e) {
-            started.close();
+            cluster.close();
             throw e;
         }
     }
@@ -93,44 +69,14 @@ final class ZoneEdges implements AutoCloseable {
                 EntityId.of(id), GEOMETRY.toGeometry(place), new TreeSet<>(List.of(Category.of(category))));
     }
 
-    private ChildProcess startWest() throws Exception {
-        ChildProcess process = started.add(ComponentMain.start(
-                "edge",
-                Map.of(
-                        "data",
-                        westDirectory.toString(),
-                        "edge.id",
-                        "west",
-                        "mqtt.port",
-                        "0",
-                        "kafka.bootstrap-servers",
-                        broker.bootstrapServers(),
-                        "topics.prefix",
-                        broker.prefix())));
-        westPort = process.port("mqtt");
-        return process;
-    }
-
-    /** Kills the edge west with SIGKILL. */
-    void killWest() {
-        west.kill();
-    }
-
-    /** Starts the edge west again with the same data directory, on another port. */
-    void restartWest() throws Exception {
-        west = startWest();
-    }
-
     int westPort() {
         return westPort;
     }
 
-    /** Returns a new client of the edge east, which runs in this process. */
     RetainedClient east() {
         return new RetainedClient(stack.mqttPort(), "east-" + clients.incrementAndGet());
     }
 
-    /** Returns a new client of the edge west, which runs in a child process. */
     RetainedClient west() {
         return new RetainedClient(westPort, "west-" + clients.incrementAndGet());
     }
@@ -144,18 +90,16 @@ final class ZoneEdges implements AutoCloseable {
     /** Returns, in record order, whether each record in {@code retained} for this topic name and entity has a value. */
     List<Boolean> retained(String topic, String entity) {
         String key = new String(new RetainedKey(topic, entity).bytes(), StandardCharsets.UTF_8);
-        return TopicValues.of(stack.wiring().kafka(), stack.wiring().topics().retained())
-                .getOrDefault(key, List.of());
+        return TopicValues.of(cluster.kafka, cluster.topics.retained()).getOrDefault(key, List.of());
     }
 
     /** Returns for each key in {@code publications}, in record order, whether each record has a value. */
     Collection<List<Boolean>> publications() {
-        return TopicValues.of(stack.wiring().kafka(), stack.wiring().topics().publications())
-                .values();
+        return TopicValues.of(cluster.kafka, cluster.topics.publications()).values();
     }
 
     @Override
     public void close() {
-        started.close();
+        cluster.close();
     }
 }

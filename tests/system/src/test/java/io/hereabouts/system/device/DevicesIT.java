@@ -117,6 +117,8 @@ class DevicesIT {
                 broker.bootstrapServers(),
                 "topics.prefix",
                 broker.prefix(),
+                "topics.partitions",
+                "2",
                 "mqtt.listeners",
                 "tls",
                 "mqtt.tls.port",

@@ -4,6 +4,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.test.KafkaClusterTestKit;
 import org.apache.kafka.common.test.TestKitNodes;
@@ -98,6 +99,10 @@ final class TestBroker implements AutoCloseable {
 
     String bootstrapServers() {
         return cluster.bootstrapServers();
+    }
+
+    void stopBroker(int id) {
+        Objects.requireNonNull(cluster.brokers().get(id), "no such broker").shutdown();
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.hereabouts.testkit.kafka;
 import io.hereabouts.testkit.process.SharedEndpoints;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -27,13 +27,16 @@ public final class TestKafka implements AutoCloseable {
     private static @Nullable String sharedServers;
 
     private final String bootstrapServers;
-    private final Consumer<TestKafka> onClose;
+
+    /** The cluster that this object has started, or null for the shared broker. */
+    private final @Nullable TestBroker dedicated;
+
     private final String prefix = "t" + Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), 36) + ".";
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private TestKafka(String bootstrapServers, Consumer<TestKafka> onClose) {
+    private TestKafka(String bootstrapServers, @Nullable TestBroker dedicated) {
         this.bootstrapServers = bootstrapServers;
-        this.onClose = onClose;
+        this.dedicated = dedicated;
     }
 
     /**
@@ -41,7 +44,7 @@ public final class TestKafka implements AutoCloseable {
      * started once for this JVM. {@link #close} deletes the Kafka topics that begin with the {@link #prefix}.
      */
     public static TestKafka shared() {
-        return new TestKafka(sharedServers(), TestKafka::deleteTopics);
+        return new TestKafka(sharedServers(), null);
     }
 
     /** Starts a dedicated broker, for a test that stops it. {@link #close} stops it and deletes its data. */
@@ -60,7 +63,7 @@ public final class TestKafka implements AutoCloseable {
      */
     public static TestKafka start(int brokers, Map<String, String> settings) {
         TestBroker broker = TestBroker.start(brokers, settings);
-        return new TestKafka(broker.bootstrapServers(), kafka -> broker.close());
+        return new TestKafka(broker.bootstrapServers(), broker);
     }
 
     /** Returns the value of {@code bootstrap.servers} for clients in any process on this machine. */
@@ -73,10 +76,21 @@ public final class TestKafka implements AutoCloseable {
         return prefix;
     }
 
+    /** Stops one broker of a dedicated cluster for good. The ids begin with 0. The controller keeps running. */
+    public void stopBroker(int id) {
+        Objects.requireNonNull(dedicated, "a test must not stop the shared broker")
+                .stopBroker(id);
+    }
+
     @Override
     public void close() {
-        if (!closed.getAndSet(true)) {
-            onClose.accept(this);
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        if (dedicated == null) {
+            deleteTopics();
+        } else {
+            dedicated.close();
         }
     }
 

@@ -1,0 +1,190 @@
+package io.hereabouts.system;
+
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.resolver.Resolver;
+import io.hereabouts.resolver.ResolverConfig;
+import io.hereabouts.router.Router;
+import io.hereabouts.router.RouterConfig;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.city.SeededCity;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.ParentProcess;
+import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.memory.InMemoryWorld;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * The Kafka topics of one test, and the components that the test starts on them: in this process, which is cheaper, or
+ * in child processes, which can be killed. {@link #close} stops the components in the reverse order of their start.
+ */
+class Cluster implements AutoCloseable {
+
+    static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
+
+    /** The metrics of all components in this process. */
+    final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
+    final KafkaConnection kafka;
+    final TopicCatalogue topics;
+
+    private final Started started = new Started();
+    private final Path directory;
+
+    /** Creates the Kafka topics with three partitions on the shared Kafka. */
+    Cluster(Path directory) throws Exception {
+        this(directory, 3);
+    }
+
+    /** Creates the Kafka topics on the shared Kafka. */
+    Cluster(Path directory, int partitions) throws Exception {
+        this(directory, TestKafka.shared(), partitions);
+    }
+
+    private Cluster(Path directory, TestKafka shared, int partitions) throws Exception {
+        this(
+                directory,
+                shared.bootstrapServers(),
+                new TopicCatalogue(shared.prefix(), partitions, (short) 1, Duration.ofDays(1)));
+        started.add(shared);
+    }
+
+    /** Creates the Kafka topics on a Kafka that the test has started itself. */
+    Cluster(Path directory, String bootstrapServers, TopicCatalogue topics) throws Exception {
+        this.directory = directory;
+        this.kafka = new KafkaConnection(bootstrapServers, TestKafka.CLIENT_SETTINGS);
+        this.topics = topics;
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(topics.fixed());
+        }
+    }
+
+    /** Returns the descriptor of a neighborhood in {@link #CITY} that contains {@link #neighbor()}. */
+    static String neighborhood() {
+        return "{\"stages\":[{\"references\":[\"" + CITY.centralZone()
+                + "\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"touches\"}}]}";
+    }
+
+    static String neighbor() {
+        return "zone/" + (Integer.parseInt(CITY.centralZone().substring("zone/".length())) + 1);
+    }
+
+    /** Registers a resource to be closed with this cluster, and returns it. */
+    final <T extends AutoCloseable> T add(T resource) {
+        return started.add(resource);
+    }
+
+    /** Returns a new world model in memory with the entities of the city. */
+    final InMemoryWorld newWorld(SeededCity city) throws Exception {
+        InMemoryWorld world = add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+        world.apply(ChangeSet.upsert(city.entities()));
+        return world;
+    }
+
+    /** Starts a resolver in this process, which removes no edge during a test. */
+    final Resolver startResolver(InMemoryWorld world) throws Exception {
+        return add(Resolver.launch(ResolverConfig.withDefaults(kafka, topics), world, meters));
+    }
+
+    /** Starts a resolver in this process, which removes edges that have been silent for {@code edgeExpiry}. */
+    final Resolver startResolver(InMemoryWorld world, Duration edgeExpiry) throws Exception {
+        return add(
+                Resolver.launch(ResolverConfig.withDefaults(kafka, topics).withEdgeExpiry(edgeExpiry), world, meters));
+    }
+
+    /** Starts a router in this process, and waits until it runs. */
+    final void startRouter() throws Exception {
+        startRouter(UnaryOperator.identity());
+    }
+
+    final void startRouter(UnaryOperator<RouterConfig.Builder> options) throws Exception {
+        add(Router.launch(options.apply(RouterConfig.builder(kafka, topics)).build(), meters))
+                .awaitRunning(Duration.ofMinutes(2));
+    }
+
+    /** Starts an edge in this process. */
+    final Edge startEdge(String id) {
+        return startEdge(id, UnaryOperator.identity());
+    }
+
+    final Edge startEdge(String id, UnaryOperator<EdgeConfig.Builder> options) {
+        EdgeConfig.Builder config =
+                EdgeConfig.builder(EdgeId.of(id), kafka, topics).listen("127.0.0.1", 0);
+        return add(Edge.launch(options.apply(config).build(), meters));
+    }
+
+    /**
+     * Starts a resolver, a router and an edge in this process, as {@code hereabouts up} does.
+     *
+     * @param settings further settings, each as {@code key=value}
+     */
+    final EmbeddedStack startStack(List<PhysicalEntity> world, String... settings) throws Exception {
+        return add(EmbeddedStack.launch(settings(settings), meters, world));
+    }
+
+    /** Starts an edge in a child process, and does not wait until it is ready. */
+    final ChildProcess startEdgeProcess(String id, String... settings) {
+        return add(jvm("edge", settings)
+                .arguments("edge.id=" + id, "data=" + directory.resolve(id))
+                .start());
+    }
+
+    /** Returns a JVM that runs a component, such as {@code tracker}, with the {@link #settings} of this cluster. */
+    final Jvm jvm(String component, String... settings) {
+        return ComponentMain.jvm(component, settingsByKey(settings));
+    }
+
+    /**
+     * Returns the settings with which a component joins this cluster and listens on free ports.
+     *
+     * @param more further settings, each as {@code key=value}
+     */
+    final StackSettings settings(String... more) throws InvalidSettingsException {
+        return Settings.load(Optional.empty(), settingsByKey(more), Map.of());
+    }
+
+    private Map<String, String> settingsByKey(String... more) {
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "kafka.bootstrap-servers", kafka.bootstrapServers(),
+                "topics.prefix", topics.prefix(),
+                "topics.partitions", String.valueOf(topics.partitions()),
+                "data", directory.resolve("data").toString(),
+                "mqtt.port", "0",
+                "http.port", "0",
+                "console.port", "0"));
+        settings.putAll(ParentProcess.parseSettings(List.of(more)));
+        return settings;
+    }
+
+    /** Returns the sum of the counters with this name and these tags, over all components in this process. */
+    final double count(String name, String... tags) {
+        return meters.find(name).tags(tags).counters().stream()
+                .mapToDouble(Counter::count)
+                .sum();
+    }
+
+    @Override
+    public final void close() {
+        started.close();
+    }
+}
