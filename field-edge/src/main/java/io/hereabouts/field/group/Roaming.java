@@ -8,6 +8,18 @@ import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionTransfer;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
+import io.hereabouts.field.group.Announcement.Header;
+import io.hereabouts.field.group.SessionLocations.Action;
+import io.hereabouts.field.group.SessionLocations.Announce;
+import io.hereabouts.field.group.SessionLocations.Connect;
+import io.hereabouts.field.group.SessionLocations.Evict;
+import io.hereabouts.field.group.SessionLocations.Local;
+import io.hereabouts.field.group.SessionLocations.Offer;
+import io.hereabouts.field.group.SessionLocations.ReadCursor;
+import io.hereabouts.field.group.SessionLocations.Replay;
+import io.hereabouts.field.group.SessionLocations.ResumeAtEnd;
+import io.hereabouts.field.group.SessionLocations.StoreCursor;
+import io.hereabouts.field.group.SessionLocations.Withdraw;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.JournalThread;
@@ -17,8 +29,6 @@ import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
 import io.hereabouts.field.overlay.VersionVector;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.avro.StoredSubscription;
@@ -29,24 +39,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Moves persistent sessions between the field edges of a group.
  *
- * <p>Each persistent session is announced to the overlay protocol as a subscriber. Its filters are the session's
- * subscriptions, plus one filter with a {@link Header} that names the session's edge. When the client connects to
- * another edge, that edge announces the session as its own, and the old edge removes the session.
+ * <p>Each persistent session is {@linkplain Announcement announced} to the group. When the client connects to another
+ * edge, that edge announces the session as its own, and the old edge removes the session. {@link SessionLocations}
+ * makes the decisions, and this class carries them out in the broker, the journal and the overlay.
  *
  * <p>With {@code replicate}, every edge already stores the publications that the client has missed, and the old edge
  * only writes a {@link Cursor} to the journal. With {@code mft}, the old edge sends the queued publications to the new
@@ -54,23 +59,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Roaming implements SessionTransfer.Listener {
     private static final String CURSOR = "cursor/";
-    private static final TopicFilter HEADER = TopicFilter.parse(SystemTopics.ROOT + "session");
     private static final Duration CHECKPOINT = Duration.ofSeconds(10);
-    private static final long RELEASE_MILLIS = 2_000;
     private static final long REPLAY_BYTES = 1L << 20;
-
-    /**
-     * The edge and the attributes of a session, as they are announced to the group.
-     *
-     * @param user the owner of the client id, or an empty list if there is none; a list because {@link Codec} allows no
-     *     null
-     */
-    record Header(String edge, List<String> user, String aclDigest, long expirySeconds, boolean connected) {
-        @Nullable
-        String owner() {
-            return user.isEmpty() ? null : user.get(0);
-        }
-    }
 
     /**
      * The delivery progress of a session, stored as replicated state so that another edge can resume the session.
@@ -82,10 +72,12 @@ public final class Roaming implements SessionTransfer.Listener {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Cursor(boolean released, VersionVector delivered, byte[] session) {}
 
-    private record Elsewhere(Header header, List<Subscription> subscriptions, long heardAt) {}
-
-    /** A session that is moving to this edge and waits, until the deadline, for the old edge's final cursor. */
-    private record Awaited(Header header, long deadline) {}
+    /**
+     * The cursor from which an arriving session would resume in this journal.
+     *
+     * @param isFinal false if a newer cursor may still arrive
+     */
+    private record Resumption(SessionCursor cursor, boolean isFinal) {}
 
     private final JournalThread thread;
     private final JournalStore store;
@@ -96,12 +88,7 @@ public final class Roaming implements SessionTransfer.Listener {
     private final GroupMember group;
     private final SessionTransfer sessions;
     private final LongSupplier dispatched;
-    private final Map<String, Elsewhere> elsewhere = new HashMap<>();
-    private final Map<String, Awaited> awaited = new HashMap<>();
-
-    /** The filters that were last announced to the group for each session of this edge, by client id. */
-    private final Map<String, Set<Filter>> announced = new HashMap<>();
-
+    private final SessionLocations locations;
     private final Set<String> changed = new LinkedHashSet<>();
     private final AtomicBoolean hasNewPublications = new AtomicBoolean();
 
@@ -129,17 +116,20 @@ public final class Roaming implements SessionTransfer.Listener {
         this.group = group;
         this.sessions = sessions;
         this.dispatched = dispatched;
+        this.locations = new SessionLocations(config.edge(), group.replicates());
         loop.execute(() -> sessions.addListener(this));
-        group.onSession((client, filters) -> loop.execute(() -> subscribedElsewhere(client, filters)));
+        group.onSession((client, filters) -> loop.execute(() -> heard(client, filters)));
         journal.onAppend(entry -> {
             if (!entry.holdsState()) {
                 hasNewPublications.set(true);
             } else if (entry.name().startsWith(CURSOR)) {
-                loop.execute(() -> resume(entry.name().substring(CURSOR.length())));
+                loop.execute(() -> poll(entry.name().substring(CURSOR.length())));
             }
         });
-        loop.every(EdgeLoop.TICK, () -> List.copyOf(awaited.keySet()).forEach(this::resume));
-        loop.every(CHECKPOINT, this::checkpoint);
+        loop.every(EdgeLoop.TICK, () -> locations.arriving().forEach(this::poll));
+        if (group.replicates()) {
+            loop.every(CHECKPOINT, this::checkpoint);
+        }
     }
 
     /**
@@ -151,44 +141,41 @@ public final class Roaming implements SessionTransfer.Listener {
     }
 
     @Override
+    public void connecting(ClientConnection.Request request) {
+        var connect = new Connect(request.identity().user(), request.cleanStart(), request.expirySeconds());
+        perform(request.client(), locations.connecting(request.client(), connect, JournalThread.ticks()));
+    }
+
+    /** Collects the changed clients, because one commit stores many records of the same session. */
+    @Override
     public void changed(String client) {
         if (changed.isEmpty()) {
             loop.execute(() -> {
                 List<String> clients = List.copyOf(changed);
                 changed.clear();
-                clients.forEach(this::announce);
+                clients.forEach(each -> perform(each, locations.changed(each, local(each))));
             });
         }
         changed.add(client);
     }
 
-    private void announce(String client) {
-        if (sessions.isMoving(client) || awaited.containsKey(client) || elsewhere.containsKey(client)) {
-            return;
-        }
-        SessionTransfer.Snapshot session = sessions.export(client).orElse(null);
-        if (session == null) {
-            if (announced.remove(client) != null) {
-                thread.execute(() -> forget(client));
+    private void heard(String client, Set<Filter> filters) {
+        Announcement session;
+        try {
+            session = Announcement.of(filters).orElse(null);
+            if (session != null) {
+                // A session that this edge could not resume must not displace the local one.
+                subscriptions(client, session);
             }
+        } catch (IllegalArgumentException e) {
+            metrics.ignored("undecodable");
             return;
         }
-        SessionCursor cursor = session.cursor();
-        Set<Filter> filters = filters(
-                header(session.user(), cursor.getAclDigest(), cursor.getExpiryInterval(), isConnected(session)),
-                session.subscriptions());
-        if (!filters.equals(announced.put(client, filters))) {
-            storeCursor(client, session, !isConnected(session));
-            thread.execute(() -> group.protocol.subscribe(client, filters));
-        }
+        perform(client, locations.heard(client, session, local(client), JournalThread.ticks()));
     }
 
-    private void forget(String client) {
-        group.left(client);
-        group.protocol.subscribe(client, Set.of());
-        if (group.replicates()) {
-            journal.put(CURSOR + client, new byte[0]);
-        }
+    private void poll(String client) {
+        perform(client, locations.poll(client));
     }
 
     /**
@@ -197,16 +184,52 @@ public final class Roaming implements SessionTransfer.Listener {
      */
     private void checkpoint() {
         if (hasNewPublications.getAndSet(false)) {
-            announced.keySet().forEach(client -> sessions.export(client)
+            locations.here().forEach(client -> sessions.export(client)
                     .filter(Roaming::isConnected)
-                    .ifPresent(session -> storeCursor(client, session, false)));
+                    .ifPresent(session -> storeCursor(client, session, /* released= */ false)));
+        }
+    }
+
+    private void perform(String client, List<Action> actions) {
+        for (Action action : actions) {
+            if (action instanceof Announce announce) {
+                Set<Filter> filters = announce.session().toFilters();
+                thread.execute(() -> group.protocol.subscribe(client, filters));
+            } else if (action instanceof Withdraw) {
+                thread.execute(() -> withdraw(client));
+            } else if (action instanceof StoreCursor cursor) {
+                storeCursor(client, sessions.export(client).orElseThrow(), cursor.released());
+            } else if (action instanceof Replay) {
+                long from = sessions.export(client)
+                        .orElseThrow()
+                        .cursor()
+                        .getQueue()
+                        .getOffset();
+                thread.execute(() -> replay(client, from));
+            } else if (action instanceof Evict evict) {
+                sessions.evict(client, evict.to(), evict.resumed());
+            } else if (action instanceof Offer offer) {
+                offer(client, offer.session());
+            } else if (action instanceof ReadCursor read) {
+                readCursor(client, read);
+            } else if (action instanceof ResumeAtEnd resume) {
+                sessions.release(client, cursorAt(resume.before(), dispatched.getAsLong()));
+                thread.execute(() -> group.arrived(client));
+            } else {
+                throw new IllegalStateException("Unknown action " + action);
+            }
+        }
+    }
+
+    private void withdraw(String client) {
+        group.left(client);
+        group.protocol.subscribe(client, Set.of());
+        if (group.replicates()) {
+            journal.put(CURSOR + client, new byte[0]);
         }
     }
 
     private void storeCursor(String client, SessionTransfer.Snapshot session, boolean released) {
-        if (!group.replicates()) {
-            return;
-        }
         StoredQueue queue = session.cursor().getQueue();
         SessionCursor cursor = sessions.withEvents(client, session);
         thread.execute(() -> {
@@ -219,40 +242,9 @@ public final class Roaming implements SessionTransfer.Listener {
         });
     }
 
-    private void subscribedElsewhere(String client, Set<Filter> filters) {
-        Elsewhere other;
-        try {
-            other = parse(client, filters);
-        } catch (IllegalArgumentException | UndecodableException e) {
-            metrics.ignored("undecodable");
-            return;
-        }
-        Optional<SessionTransfer.Snapshot> here = sessions.export(client);
-        boolean isOwn = other != null && other.header.edge.equals(config.edge().value());
-        boolean isConnectedHere =
-                awaited.containsKey(client) || here.filter(Roaming::isConnected).isPresent();
-        if (isOwn || (isConnectedHere && (other == null || !other.header.connected))) {
-            // The announcement either names this edge, or is contradicted by the client's connection to this edge. The
-            // other edges may have outdated information, so this edge announces the session again.
-            elsewhere.remove(client);
-            announced.put(client, Set.of());
-            changed(client);
-            return;
-        }
-        announced.remove(client);
-        awaited.remove(client);
-        elsewhere.compute(client, (same, before) -> other);
-        if (other != null && here.isPresent()) {
-            storeCursor(client, here.get(), /* released= */ true);
-            long from = here.get().cursor().getQueue().getOffset();
-            thread.execute(() -> replay(client, from));
-        }
-        sessions.evict(client, other == null ? config.edge() : EdgeId.of(other.header.edge), other != null);
-    }
-
     private void replay(String client, long from) {
         group.left(client);
-        List<JournalStore.Row> rows = group.replicates() ? List.of() : store.read(from, REPLAY_BYTES);
+        List<JournalStore.Row> rows = store.read(from, REPLAY_BYTES);
         rows.stream()
                 .filter(row -> ParsedRow.of(row, config.names())
                         .filter(each -> !each.relayed().getRetained()
@@ -264,73 +256,36 @@ public final class Roaming implements SessionTransfer.Listener {
         }
     }
 
-    @Override
-    public void connecting(ClientConnection.Request request) {
-        String client = request.client();
-        Elsewhere other = elsewhere.get(client);
-        if (other == null) {
-            return;
-        }
-        Header header = other.header;
-        boolean isExpired = !header.connected && JournalThread.ticks() - other.heardAt > header.expirySeconds * 1_000;
-        boolean isRefused = !isExpired
-                && StoredSessions.areDifferentUsers(
-                        header.owner(), request.identity().user());
-        boolean resumes = !isExpired && !request.cleanStart();
-        SessionCursor bare = cursor(header, StoredOutbox.emptyAt(config.edge(), dispatched.getAsLong()));
-        if (isRefused || resumes) {
-            sessions.offer(
-                    client,
-                    EdgeId.of(header.edge),
-                    new SessionTransfer.Snapshot(header.owner(), bare, other.subscriptions));
-        }
-        if (isRefused) {
-            return;
-        }
-        elsewhere.remove(client);
-        announced.put(client, Set.of());
-        if (resumes && !group.replicates()) {
-            sessions.release(client, bare);
-            thread.execute(() -> group.arrived(client));
-            return;
-        }
-        Set<Filter> claim = filters(
-                header(request.identity().user(), header.aclDigest, request.expirySeconds(), true),
-                resumes ? other.subscriptions : List.of());
-        thread.execute(() -> group.protocol.subscribe(client, claim));
-        if (resumes) {
-            awaited.put(client, new Awaited(header, JournalThread.ticks() + RELEASE_MILLIS));
-            resume(client);
-        }
+    private void offer(String client, Announcement session) {
+        Header header = session.header();
+        sessions.offer(
+                client,
+                session.edge(),
+                new SessionTransfer.Snapshot(
+                        header.owner(), cursorAt(header, dispatched.getAsLong()), subscriptions(client, session)));
     }
 
-    /** Resumes a session that is moving to this edge, if its final cursor has arrived or the wait for it is over. */
-    private void resume(String client) {
-        Awaited session = awaited.get(client);
-        if (session != null) {
-            EdgeLoop.watch(thread.submit(() -> lastCursor(client, session))
-                    .thenAcceptAsync(
-                            found -> found.filter(cursor -> awaited.remove(client, session))
-                                    .ifPresent(cursor -> sessions.release(client, cursor)),
-                            loop));
-        }
+    private void readCursor(String client, ReadCursor read) {
+        EdgeLoop.watch(thread.submit(() -> resumption(client, read.arriving().before()))
+                .thenAcceptAsync(
+                        found -> {
+                            if (locations.cursorRead(client, read, found.isFinal, JournalThread.ticks())) {
+                                sessions.release(client, found.cursor);
+                            }
+                        },
+                        loop));
     }
 
     /**
-     * Builds the cursor from which a moving session resumes in this journal. Returns empty while the old edge's final
-     * cursor may still arrive. Without any readable cursor, the session resumes at the end of the journal. Call on the
-     * journal thread.
+     * Converts the replicated cursor of a session to this journal's offsets. Without any readable cursor, the session
+     * resumes at the end of the journal. Call on the journal thread.
      */
-    private Optional<SessionCursor> lastCursor(String client, Awaited session) {
+    private Resumption resumption(String client, Header header) {
         Entry state = journal.state(CURSOR + client);
         EdgeId self = config.edge();
+        boolean isAlone = group.peers().isEmpty();
         try {
             Cursor cursor = Codec.decode(state == null ? new byte[0] : state.body(), Cursor.class);
-            if (!cursor.released
-                    && JournalThread.ticks() < session.deadline
-                    && !group.peers().isEmpty()) {
-                return Optional.empty();
-            }
             SessionCursor stored = Framing.decode(cursor.session, SessionCursor.class);
             List<Long> watermarks = new ArrayList<>();
             cursor.delivered
@@ -343,14 +298,20 @@ public final class Roaming implements SessionTransfer.Listener {
                     .setOffset(journal.firstBeyond(cursor.delivered))
                     .setWatermarks(watermarks)
                     .build();
-            return Optional.of(SessionCursor.newBuilder(cursor(session.header, queue))
-                    .setReceived(stored.getReceived())
-                    .setLocation(stored.getLocation())
-                    .setEvents(stored.getEvents())
-                    .build());
+            return new Resumption(
+                    SessionCursor.newBuilder(cursor(header, queue))
+                            .setReceived(stored.getReceived())
+                            .setLocation(stored.getLocation())
+                            .setEvents(stored.getEvents())
+                            .build(),
+                    cursor.released || isAlone);
         } catch (IllegalArgumentException | UndecodableException e) {
-            return Optional.of(cursor(session.header, StoredOutbox.emptyAt(self, store.end())));
+            return new Resumption(cursorAt(header, store.end()), true);
         }
+    }
+
+    private SessionCursor cursorAt(Header header, long offset) {
+        return cursor(header, StoredOutbox.emptyAt(config.edge(), offset));
     }
 
     /**
@@ -359,43 +320,51 @@ public final class Roaming implements SessionTransfer.Listener {
      */
     private SessionCursor cursor(Header header, StoredQueue queue) {
         return new SessionCursor(
-                header.expirySeconds, loop.now(), header.aclDigest, false, List.of(), null, queue, null);
+                header.expirySeconds(), loop.now(), header.aclDigest(), false, List.of(), null, queue, null);
+    }
+
+    private Local local(String client) {
+        return new Local(
+                sessions.isMoving(client),
+                sessions.export(client).map(this::announcement).orElse(null));
+    }
+
+    private Announcement announcement(SessionTransfer.Snapshot session) {
+        SessionCursor cursor = session.cursor();
+        Set<Filter> subscriptions = new LinkedHashSet<>();
+        session.subscriptions()
+                .forEach(each -> subscriptions.add(new Filter(
+                        each.topicFilter(), Base64.getEncoder().encodeToString(SubscriptionCodec.encode(each)))));
+        return new Announcement(
+                Header.of(
+                        config.edge(),
+                        session.user(),
+                        cursor.getAclDigest(),
+                        cursor.getExpiryInterval(),
+                        isConnected(session)),
+                subscriptions);
     }
 
     private static boolean isConnected(SessionTransfer.Snapshot session) {
         return session.cursor().getDisconnectedAt() == null;
     }
 
-    private Header header(@Nullable String user, String aclDigest, long expirySeconds, boolean connected) {
-        return new Header(config.edge().value(), Stream.ofNullable(user).toList(), aclDigest, expirySeconds, connected);
-    }
-
-    private static Set<Filter> filters(Header header, List<Subscription> subscriptions) {
-        Base64.Encoder text = Base64.getEncoder();
-        Set<Filter> filters =
-                new LinkedHashSet<>(List.of(new Filter(HEADER, text.encodeToString(Codec.encode(header)))));
-        subscriptions.forEach(each ->
-                filters.add(new Filter(each.topicFilter(), text.encodeToString(SubscriptionCodec.encode(each)))));
-        return filters;
-    }
-
     /**
-     * Decodes a session that another edge has announced. Returns null if the filters have no header, which means that
-     * the session has ended.
+     * Decodes the subscriptions of an announced session.
+     *
+     * @throws IllegalArgumentException if one of them is malformed
      */
-    private static @Nullable Elsewhere parse(String client, Set<Filter> filters) throws UndecodableException {
-        Header header = null;
+    private static List<Subscription> subscriptions(String client, Announcement session) {
         List<Subscription> subscriptions = new ArrayList<>();
-        for (Filter filter : filters) {
-            byte[] detail = Base64.getDecoder().decode(filter.detail());
-            if (filter.topics().equals(HEADER)) {
-                header = Codec.decode(detail, Header.class);
-                EdgeId.of(header.edge);
-            } else {
-                SubscriptionCodec.decode(client, Framing.decode(detail, StoredSubscription.class))
+        try {
+            for (Filter filter : session.subscriptions()) {
+                byte[] stored = Base64.getDecoder().decode(filter.detail());
+                SubscriptionCodec.decode(client, Framing.decode(stored, StoredSubscription.class))
                         .ifPresent(subscriptions::add);
             }
+        } catch (UndecodableException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
-        return header == null ? null : new Elsewhere(header, subscriptions, JournalThread.ticks());
+        return subscriptions;
     }
 }

@@ -1,0 +1,255 @@
+package io.hereabouts.field.group;
+
+import io.hereabouts.field.group.Announcement.Header;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.session.StoredSessions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules by which a persistent session moves between the field edges of a group. For each client id, this state
+ * machine tracks where the session is. Each event returns the {@link Action}s that {@link Roaming} must carry out, in
+ * their order.
+ *
+ * <pre>
+ * state         event                                        next state
+ * any           another edge announces the session           Elsewhere
+ * any           the group's announcement is wrong            Unannounced
+ * Elsewhere     the client resumes here, with replicate      Arriving
+ * Elsewhere     any other CONNECT that is not refused        Unannounced
+ * Arriving      the final cursor is read, or 2 s have passed Unannounced
+ * Unannounced   the session is stored                        Announced
+ * </pre>
+ *
+ * <p>A client id has no state before its first session, and after its session has ended. The edges of a split group can
+ * each have a copy of a session. After the merge, the overlay protocol lets one announcement win, and the other edges
+ * give up their copies. Performs no I/O, and takes the time as milliseconds of a monotonic clock. Not thread-safe.
+ */
+final class SessionLocations {
+    /** The longest time that an arriving session waits for the final cursor of its old edge. */
+    static final long RELEASE_MILLIS = 2_000;
+
+    private sealed interface State {}
+
+    /** The session is at another edge. */
+    private record Elsewhere(Announcement session, long heardAt) implements State {
+        boolean isExpired(long now) {
+            return !session.header().connected()
+                    && now - heardAt > session.header().expirySeconds() * 1_000;
+        }
+    }
+
+    /**
+     * This edge has claimed the session, and waits until the deadline for the old edge's final cursor.
+     *
+     * @param before the header that the session had at the old edge
+     */
+    record Arriving(Header before, long deadline) implements State {}
+
+    /** The client id belongs to this edge, which has yet to announce the session or its end. */
+    private record Unannounced() implements State {}
+
+    /** The session is at this edge, which has told the group so. */
+    private record Announced(Announcement session) implements State {}
+
+    /**
+     * What the broker of this edge has of a client id.
+     *
+     * @param isMoving whether the broker is acquiring or releasing the client id
+     * @param session the persistent session, as it would be announced now; null if there is none
+     */
+    record Local(boolean isMoving, @Nullable Announcement session) {
+        boolean isConnected() {
+            return session != null && session.header().connected();
+        }
+    }
+
+    /** The fields of an authenticated CONNECT that decide whether it resumes a session. */
+    record Connect(@Nullable String user, boolean cleanStart, long expirySeconds) {}
+
+    /** A step for one client id. */
+    sealed interface Action {}
+
+    /** Tells the group that the session is at this edge. */
+    record Announce(Announcement session) implements Action {}
+
+    /** Tells the group that the session has ended. */
+    record Withdraw() implements Action {}
+
+    /**
+     * Replicates which publications the client has received.
+     *
+     * @param released whether the client has left this edge, so that no newer cursor will follow
+     */
+    record StoreCursor(boolean released) implements Action {}
+
+    /** Sends the publications that the client has not received to its new edge. */
+    record Replay() implements Action {}
+
+    /**
+     * Disconnects the client, and removes its session from the broker.
+     *
+     * @param resumed whether the session continues at the edge {@code to}
+     */
+    record Evict(EdgeId to, boolean resumed) implements Action {}
+
+    /** Gives the broker a copy of another edge's session. The CONNACK waits until the copy is resumed. */
+    record Offer(Announcement session) implements Action {}
+
+    /** Reads the replicated cursor, and reports it to {@link #cursorRead}. */
+    record ReadCursor(Arriving arriving) implements Action {}
+
+    /** Resumes the offered session at the end of the journal, to which the old edge will replay what it has queued. */
+    record ResumeAtEnd(Header before) implements Action {}
+
+    private final EdgeId self;
+    private final boolean replicates;
+    private final Map<String, State> states = new LinkedHashMap<>();
+
+    /** The clients in the state {@link Arriving}, so that polling them does not visit all sessions of the group. */
+    private final Set<String> arriving = new LinkedHashSet<>();
+
+    /**
+     * Creates the state machine of an edge that has just started.
+     *
+     * @param replicates true if every edge has all publications, so that only a cursor has to move; false if the old
+     *     edge has to replay them
+     */
+    SessionLocations(EdgeId self, boolean replicates) {
+        this.self = self;
+        this.replicates = replicates;
+    }
+
+    /** Handles a CONNECT at this edge, before the broker looks for the client's session. */
+    List<Action> connecting(String client, Connect connect, long now) {
+        if (!(states.get(client) instanceof Elsewhere elsewhere)) {
+            return List.of();
+        }
+        Announcement session = elsewhere.session;
+        Header before = session.header();
+        if (!elsewhere.isExpired(now) && StoredSessions.areDifferentUsers(before.owner(), connect.user)) {
+            // The copy shows the broker that the client id has another owner, so the broker refuses the CONNECT.
+            return List.of(new Offer(session));
+        }
+        Header claim = Header.of(self, connect.user, before.aclDigest(), connect.expirySeconds, /* connected= */ true);
+        if (elsewhere.isExpired(now) || connect.cleanStart) {
+            enter(client, new Unannounced());
+            return List.of(new Announce(new Announcement(claim, Set.of())));
+        }
+        if (!replicates) {
+            enter(client, new Unannounced());
+            return List.of(new Offer(session), new ResumeAtEnd(before));
+        }
+        Arriving next = new Arriving(before, now + RELEASE_MILLIS);
+        enter(client, next);
+        return List.of(
+                new Offer(session),
+                new Announce(new Announcement(claim, session.subscriptions())),
+                new ReadCursor(next));
+    }
+
+    /** Handles a change that the broker has stored for a client id, or a session that it has restored at startup. */
+    List<Action> changed(String client, Local local) {
+        State state = states.get(client);
+        if (local.isMoving || state instanceof Arriving || state instanceof Elsewhere) {
+            return List.of();
+        }
+        Announcement session = local.session;
+        if (session == null) {
+            enter(client, null);
+            return state == null ? List.of() : List.of(new Withdraw());
+        }
+        Announced next = new Announced(session);
+        if (next.equals(state)) {
+            return List.of();
+        }
+        enter(client, next);
+        return replicates
+                ? List.of(new StoreCursor(!local.isConnected()), new Announce(session))
+                : List.of(new Announce(session));
+    }
+
+    /**
+     * Handles an announcement that has superseded all that this edge has announced about the client id.
+     *
+     * @param session null if the session has ended
+     */
+    List<Action> heard(String client, @Nullable Announcement session, Local local, long now) {
+        State state = states.get(client);
+        boolean namesThisEdge = session != null && session.edge().equals(self);
+        boolean isConnectedHere = local.isConnected() || state instanceof Arriving;
+        boolean isConnectedThere = session != null && session.header().connected();
+        if (namesThisEdge || (isConnectedHere && !isConnectedThere)) {
+            return correct(client, local);
+        }
+        if (session == null) {
+            enter(client, null);
+            return List.of(new Evict(self, /* resumed= */ false));
+        }
+        enter(client, new Elsewhere(session, now));
+        List<Action> actions = new ArrayList<>();
+        if (local.session != null) {
+            actions.add(replicates ? new StoreCursor(/* released= */ true) : new Replay());
+        }
+        actions.add(new Evict(session.edge(), /* resumed= */ true));
+        return actions;
+    }
+
+    /**
+     * Announces the session again. The group's announcement either dates from before a restart of this edge, or is
+     * contradicted by the client's connection to this edge.
+     */
+    private List<Action> correct(String client, Local local) {
+        if (states.get(client) instanceof Arriving) {
+            return List.of();
+        }
+        enter(client, new Unannounced());
+        return changed(client, local);
+    }
+
+    /** Returns the clients that wait for a cursor. Call {@link #poll} for them about ten times a second. */
+    List<String> arriving() {
+        return List.copyOf(arriving);
+    }
+
+    /** Handles a timer tick, or a new cursor of the client in the journal. */
+    List<Action> poll(String client) {
+        return states.get(client) instanceof Arriving waiting ? List.of(new ReadCursor(waiting)) : List.of();
+    }
+
+    /**
+     * Handles the result of {@link ReadCursor}, and returns whether the session must now resume from that cursor.
+     *
+     * @param isFinal whether the old edge has released the session, or no peer is in range that could send a newer
+     *     cursor
+     */
+    boolean cursorRead(String client, ReadCursor read, boolean isFinal, long now) {
+        boolean resumes = read.arriving.equals(states.get(client)) && (isFinal || now >= read.arriving.deadline);
+        if (resumes) {
+            enter(client, new Unannounced());
+        }
+        return resumes;
+    }
+
+    /** Returns the clients whose sessions are at this edge. */
+    List<String> here() {
+        return states.entrySet().stream()
+                .filter(each -> each.getValue() instanceof Announced || each.getValue() instanceof Unannounced)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private void enter(String client, @Nullable State next) {
+        states.compute(client, (same, before) -> next);
+        if (next instanceof Arriving) {
+            arriving.add(client);
+        } else {
+            arriving.remove(client);
+        }
+    }
+}
