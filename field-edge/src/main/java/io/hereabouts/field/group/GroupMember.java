@@ -126,7 +126,7 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
         started = true;
         tick();
         journal.onAppend(entry -> {
-            if ((entry.run() & ~1) == journal.run()) {
+            if (journal.isOwn(entry.run())) {
                 appended.add(entry);
             }
         });

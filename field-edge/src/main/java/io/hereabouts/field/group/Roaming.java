@@ -1,5 +1,6 @@
 package io.hereabouts.field.group;
 
+import io.hereabouts.field.group.SessionLocations.ReleaseCursor;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -89,6 +90,7 @@ public final class Roaming implements SessionTransfer.Listener {
     private final SessionTransfer sessions;
     private final LongSupplier dispatched;
     private final SessionLocations locations;
+    private final UnhandledAnnouncements unhandled = new UnhandledAnnouncements();
     private final Set<String> changed = new LinkedHashSet<>();
     private final AtomicBoolean hasNewPublications = new AtomicBoolean();
 
@@ -118,7 +120,10 @@ public final class Roaming implements SessionTransfer.Listener {
         this.dispatched = dispatched;
         this.locations = new SessionLocations(config.edge(), group.replicates());
         loop.execute(() -> sessions.addListener(this));
-        group.onSession((client, filters) -> loop.execute(() -> heard(client, filters)));
+        group.onSession((client, filters) -> {
+            unhandled.received(client);
+            loop.execute(() -> heard(client, filters));
+        });
         journal.onAppend(entry -> {
             if (!entry.holdsState()) {
                 hasNewPublications.set(true);
@@ -153,13 +158,14 @@ public final class Roaming implements SessionTransfer.Listener {
             loop.execute(() -> {
                 List<String> clients = List.copyOf(changed);
                 changed.clear();
-                clients.forEach(each -> perform(each, locations.changed(each, local(each))));
+                clients.forEach(each -> perform(each, locations.changed(each, local(each), JournalThread.ticks())));
             });
         }
         changed.add(client);
     }
 
     private void heard(String client, Set<Filter> filters) {
+        thread.execute(() -> unhandled.handled(client));
         Announcement session;
         try {
             session = Announcement.of(filters).orElse(null);
@@ -186,7 +192,7 @@ public final class Roaming implements SessionTransfer.Listener {
         if (hasNewPublications.getAndSet(false)) {
             locations.here().forEach(client -> sessions.export(client)
                     .filter(Roaming::isConnected)
-                    .ifPresent(session -> storeCursor(client, session, /* released= */ false)));
+                    .ifPresent(session -> tellGroup(client, cursorWrite(client, session, /* released= */ false))));
         }
     }
 
@@ -194,11 +200,13 @@ public final class Roaming implements SessionTransfer.Listener {
         for (Action action : actions) {
             if (action instanceof Announce announce) {
                 Set<Filter> filters = announce.session().toFilters();
-                thread.execute(() -> group.protocol.subscribe(client, filters));
+                tellGroup(client, () -> group.protocol.subscribe(client, filters));
             } else if (action instanceof Withdraw) {
-                thread.execute(() -> withdraw(client));
+                tellGroup(client, () -> withdraw(client));
             } else if (action instanceof StoreCursor cursor) {
-                storeCursor(client, sessions.export(client).orElseThrow(), cursor.released());
+                tellGroup(client, cursorWrite(client, sessions.export(client).orElseThrow(), cursor.released()));
+            } else if (action instanceof ReleaseCursor) {
+                releaseCursor(client);
             } else if (action instanceof Replay) {
                 long from = sessions.export(client)
                         .orElseThrow()
@@ -221,6 +229,15 @@ public final class Roaming implements SessionTransfer.Listener {
         }
     }
 
+    /** Runs a write on the journal thread, unless it was decided without knowing the latest announcement. */
+    private void tellGroup(String client, Runnable write) {
+        thread.execute(() -> {
+            if (!unhandled.exist(client)) {
+                write.run();
+            }
+        });
+    }
+
     private void withdraw(String client) {
         group.left(client);
         group.protocol.subscribe(client, Set.of());
@@ -229,17 +246,28 @@ public final class Roaming implements SessionTransfer.Listener {
         }
     }
 
-    private void storeCursor(String client, SessionTransfer.Snapshot session, boolean released) {
+    private void releaseCursor(String client) {
+        Runnable write = cursorWrite(client, sessions.export(client).orElseThrow(), /* released= */ true);
+        thread.execute(() -> {
+            Entry current = journal.state(CURSOR + client);
+            if (current == null || journal.isOwn(current.run())) {
+                write.run();
+            }
+        });
+    }
+
+    /** Returns a task for the journal thread that stores the present cursor of a session. */
+    private Runnable cursorWrite(String client, SessionTransfer.Snapshot session, boolean released) {
         StoredQueue queue = session.cursor().getQueue();
         SessionCursor cursor = sessions.withEvents(client, session);
-        thread.execute(() -> {
+        return () -> {
             VersionVector delivered = journal.versionsBefore(queue.getOffset());
             List<Long> triples = queue.getWatermarks();
             for (int i = 0; i + 2 < triples.size(); i += 3) {
                 delivered.advance(triples.get(i + 1).intValue(), triples.get(i + 2));
             }
             journal.put(CURSOR + client, Codec.encode(new Cursor(released, delivered, Framing.encode(cursor))));
-        });
+        };
     }
 
     private void replay(String client, long from) {
@@ -306,7 +334,7 @@ public final class Roaming implements SessionTransfer.Listener {
                             .build(),
                     cursor.released || isAlone);
         } catch (IllegalArgumentException | UndecodableException e) {
-            return new Resumption(cursorAt(header, store.end()), true);
+            return new Resumption(cursorAt(header, store.end()), isAlone);
         }
     }
 

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  * their order.
  *
  * <pre>
- * state         event                                        next state
- * any           another edge announces the session           Elsewhere
- * any           the group's announcement is wrong            Unannounced
- * Elsewhere     the client resumes here, with replicate      Arriving
- * Elsewhere     any other CONNECT that is not refused        Unannounced
- * Arriving      the final cursor is read, or 2 s have passed Unannounced
- * Unannounced   the session is stored                        Announced
+ * state        event                                          next state
+ * any          another edge announces the session             Elsewhere
+ * Elsewhere    the client resumes here, with replicate        Offered
+ * Elsewhere    any other CONNECT that is not refused          Unannounced
+ * Offered      the broker has stored the offer                Arriving
+ * Arriving     the final cursor is read, or 2 s have passed   Unannounced
+ * Unannounced  the broker has stored the session              Announced
+ * Announced    the group has an outdated announcement         Unannounced
  * </pre>
  *
  * <p>A client id has no state before its first session, and after its session has ended. The edges of a split group can
@@ -45,11 +46,19 @@ final class SessionLocations {
     }
 
     /**
+     * The client resumes its session here, and the broker is storing a copy. The claim is announced only afterwards,
+     * because it makes the old edge delete the session, and a crash of this edge would then leave no copy.
+     *
+     * @param before the header that the session had at the old edge
+     */
+    private record Offered(Header before, Announcement claim) implements State {}
+
+    /**
      * This edge has claimed the session, and waits until the deadline for the old edge's final cursor.
      *
      * @param before the header that the session had at the old edge
      */
-    record Arriving(Header before, long deadline) implements State {}
+    record Arriving(Header before, Announcement claim, long deadline) implements State {}
 
     /** The client id belongs to this edge, which has yet to announce the session or its end. */
     private record Unannounced() implements State {}
@@ -87,6 +96,12 @@ final class SessionLocations {
      * @param released whether the client has left this edge, so that no newer cursor will follow
      */
     record StoreCursor(boolean released) implements Action {}
+
+    /**
+     * Stores the final cursor of a session that another edge has claimed, unless another edge has written the current
+     * cursor. That edge has already resumed the session, so its cursor is newer.
+     */
+    record ReleaseCursor() implements Action {}
 
     /** Sends the publications that the client has not received to its new edge. */
     record Replay() implements Action {}
@@ -145,17 +160,16 @@ final class SessionLocations {
             enter(client, new Unannounced());
             return List.of(new Offer(session), new ResumeAtEnd(before));
         }
-        Arriving next = new Arriving(before, now + RELEASE_MILLIS);
-        enter(client, next);
-        return List.of(
-                new Offer(session),
-                new Announce(new Announcement(claim, session.subscriptions())),
-                new ReadCursor(next));
+        enter(client, new Offered(before, new Announcement(claim, session.subscriptions())));
+        return List.of(new Offer(session));
     }
 
     /** Handles a change that the broker has stored for a client id, or a session that it has restored at startup. */
-    List<Action> changed(String client, Local local) {
+    List<Action> changed(String client, Local local, long now) {
         State state = states.get(client);
+        if (state instanceof Offered offered) {
+            return claim(client, new Arriving(offered.before, offered.claim, now + RELEASE_MILLIS));
+        }
         if (local.isMoving || state instanceof Arriving || state instanceof Elsewhere) {
             return List.of();
         }
@@ -182,10 +196,17 @@ final class SessionLocations {
     List<Action> heard(String client, @Nullable Announcement session, Local local, long now) {
         State state = states.get(client);
         boolean namesThisEdge = session != null && session.edge().equals(self);
-        boolean isConnectedHere = local.isConnected() || state instanceof Arriving;
+        if (session != null && namesThisEdge && state == null && local.isMoving && replicates) {
+            // This edge has restarted while it waited for the cursor, and the broker has restored the offer.
+            return claim(client, new Arriving(session.header(), session, now + RELEASE_MILLIS));
+        }
+        boolean awaitsConnack = state instanceof Offered
+                || state instanceof Arriving
+                || (state instanceof Unannounced && local.isMoving);
+        boolean isConnectedHere = local.isConnected() || awaitsConnack;
         boolean isConnectedThere = session != null && session.header().connected();
         if (namesThisEdge || (isConnectedHere && !isConnectedThere)) {
-            return correct(client, local);
+            return correct(client, local, now);
         }
         if (session == null) {
             enter(client, null);
@@ -194,7 +215,7 @@ final class SessionLocations {
         enter(client, new Elsewhere(session, now));
         List<Action> actions = new ArrayList<>();
         if (local.session != null) {
-            actions.add(replicates ? new StoreCursor(/* released= */ true) : new Replay());
+            actions.add(replicates ? new ReleaseCursor() : new Replay());
         }
         actions.add(new Evict(session.edge(), /* resumed= */ true));
         return actions;
@@ -204,12 +225,21 @@ final class SessionLocations {
      * Announces the session again. The group's announcement either dates from before a restart of this edge, or is
      * contradicted by the client's connection to this edge.
      */
-    private List<Action> correct(String client, Local local) {
-        if (states.get(client) instanceof Arriving) {
+    private List<Action> correct(String client, Local local, long now) {
+        State state = states.get(client);
+        if (state instanceof Offered) {
             return List.of();
         }
+        if (state instanceof Arriving waiting) {
+            return claim(client, waiting);
+        }
         enter(client, new Unannounced());
-        return changed(client, local);
+        return changed(client, local, now);
+    }
+
+    private List<Action> claim(String client, Arriving next) {
+        enter(client, next);
+        return List.of(new Announce(next.claim), new ReadCursor(next));
     }
 
     /** Returns the clients that wait for a cursor. Call {@link #poll} for them about ten times a second. */

@@ -129,6 +129,11 @@ public final class FieldJournal implements Journal {
         return run;
     }
 
+    /** Returns whether this is one of the two runs that this edge writes. */
+    public boolean isOwn(int of) {
+        return (of & ~1) == run;
+    }
+
     /** Registers a listener that is called on the journal thread with each newly appended entry. Thread-safe. */
     public void onAppend(Consumer<Entry> listener) {
         listeners.add(listener);
@@ -262,7 +267,7 @@ public final class FieldJournal implements Journal {
      * new entries the counters of existing ones.
      */
     private void beginRunsIfOwn(int of) {
-        if ((of & ~1) == run) {
+        if (isOwn(of)) {
             LOG.warn("A peer has entries of this edge that its own journal lacks, so the journal is an old copy;"
                     + " starting new runs");
             beginRuns();

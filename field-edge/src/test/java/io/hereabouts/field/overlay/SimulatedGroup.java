@@ -113,6 +113,11 @@ public final class SimulatedGroup {
         return Objects.requireNonNull(nodes.get(id));
     }
 
+    /** Returns the simulated time in milliseconds. */
+    public long now() {
+        return now;
+    }
+
     public Node any() {
         return List.copyOf(nodes.values()).get(random.nextInt(nodes.size()));
     }

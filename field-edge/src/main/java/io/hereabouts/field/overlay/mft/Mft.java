@@ -37,6 +37,12 @@ public final class Mft implements Protocol {
     private static final int MAX_HOPS = 64;
     private static final int MAX_RECENT = 50_000;
 
+    /**
+     * The amount by which t grows when the host takes a subscriber over from another broker. That broker goes on
+     * counting on the subscriber's behalf until it learns of the move, and its messages must neither tie nor win.
+     */
+    private static final long TAKEOVER_STEP = 1 << 20;
+
     /** The number of routes above which the routes of subscribers without filters are removed. */
     private static final int MAX_ROUTES = 10_000;
 
@@ -122,7 +128,8 @@ public final class Mft implements Protocol {
                 route.filters.stream().filter(each -> !filters.contains(each)).toList();
         removed.forEach(route.filters::remove);
         route.filters.addAll(added);
-        route.stamp = Stamp.of(route.stamp.t() + 1);
+        boolean takesOver = route.attachment != Route.Attachment.HOST && route.stamp.t() > 0;
+        route.stamp = Stamp.of(route.stamp.t() + (takesOver ? TAKEOVER_STEP : 1));
         route.next = subscriber;
         route.attachment = Route.Attachment.HOST;
         Stamp sent = route.stamp.after(1);
