@@ -106,8 +106,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var journal = new FieldJournal(store, space, edgeConfig, loop, edgeMetrics);
         this.members = new StoredMembers(journal);
         var demands = new Demands(thread, loop.clock(), config.neighborhoods());
-        this.gateways = new Gateways(edgeConfig, loop, journal, store);
-        this.uplink = new Uplink(
+        this.gateways = new Gateways(edgeConfig, loop, JournalThread::ticks, journal, store);
+        this.uplink = Uplink.of(
                 config.uplink(),
                 config.directory(),
                 edgeConfig,

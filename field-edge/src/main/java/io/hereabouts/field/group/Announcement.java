@@ -1,10 +1,10 @@
 package io.hereabouts.field.group;
 
-import io.hereabouts.schemas.mqtt.SystemTopics;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Filter;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.mqtt.SystemTopics;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;

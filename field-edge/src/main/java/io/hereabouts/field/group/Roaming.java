@@ -1,6 +1,5 @@
 package io.hereabouts.field.group;
 
-import io.hereabouts.field.group.SessionLocations.ReleaseCursor;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -17,6 +16,7 @@ import io.hereabouts.field.group.SessionLocations.Evict;
 import io.hereabouts.field.group.SessionLocations.Local;
 import io.hereabouts.field.group.SessionLocations.Offer;
 import io.hereabouts.field.group.SessionLocations.ReadCursor;
+import io.hereabouts.field.group.SessionLocations.ReleaseCursor;
 import io.hereabouts.field.group.SessionLocations.Replay;
 import io.hereabouts.field.group.SessionLocations.ResumeAtEnd;
 import io.hereabouts.field.group.SessionLocations.StoreCursor;
@@ -33,7 +33,6 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.avro.StoredSubscription;
-import io.hereabouts.schemas.mqtt.SystemTopics;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;

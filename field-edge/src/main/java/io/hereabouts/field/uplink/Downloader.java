@@ -1,7 +1,5 @@
 package io.hereabouts.field.uplink;
 
-import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Verdict;
@@ -10,6 +8,7 @@ import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Filter;
+import io.hereabouts.field.uplink.UplinkConnection.Download;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.Members;
@@ -63,10 +62,10 @@ final class Downloader {
     /** The demands for which a SUBSCRIBE was sent on this connection, each with its result; null until the SUBACK. */
     private final Map<Demand, @Nullable Verdict> asked = new HashMap<>();
 
-    private final Deque<Mqtt5Publish> unstored = new ArrayDeque<>();
+    private final Deque<Download> unstored = new ArrayDeque<>();
     private long changes = -1;
-    private long reportAt = JournalThread.ticks();
-    private long retryAt = JournalThread.ticks() + RETRY_MILLIS;
+    private long reportAt = Long.MIN_VALUE;
+    private long retryAt = Long.MIN_VALUE;
     private Set<Demand> refusedBefore = Set.of();
 
     Downloader(
@@ -97,8 +96,8 @@ final class Downloader {
         return !inSession.isEmpty();
     }
 
-    void advance() {
-        long now = JournalThread.ticks();
+    /** @param now the time of a monotonic clock, in milliseconds */
+    void advance(long now) {
         if (now >= retryAt) {
             retryAt = now + RETRY_MILLIS;
             refusedBefore = refused().keySet();
@@ -121,7 +120,7 @@ final class Downloader {
 
     private void storeReceived() {
         while (!unstored.isEmpty() && store(unstored.element())) {
-            thread.afterSync(unstored.remove()::acknowledge);
+            thread.afterSync(unstored.remove().acknowledge());
         }
     }
 
@@ -171,7 +170,7 @@ final class Downloader {
                     demand,
                     verdict.reason());
         } else if (demand.neighborhood().hasMembers()) {
-            reportAt = JournalThread.ticks();
+            reportAt = Long.MIN_VALUE;
         }
     }
 
@@ -211,26 +210,26 @@ final class Downloader {
      * stays unacknowledged, so that the uplink keeps further messages in the session. A message of QoS 0 is stored at
      * once or dropped.
      */
-    void received(Mqtt5Publish publish) {
-        if (publish.getQos() != MqttQos.AT_MOST_ONCE) {
-            unstored.add(publish);
+    void received(Download download) {
+        if (!download.isAtMostOnce()) {
+            unstored.add(download);
             return;
         }
         // The queued QoS 1 messages are stored first, so that a live message of QoS 0 cannot overtake a retained
         // message.
         storeReceived();
-        if (!store(publish)) {
+        if (!store(download)) {
             edgeMetrics.dropped(DropReason.REFUSED, 0);
         }
-        publish.acknowledge();
+        download.acknowledge().run();
     }
 
-    private boolean store(Mqtt5Publish publish) {
+    private boolean store(Download download) {
         if (!journal.hasDiskSpace()) {
             return false;
         }
         try {
-            SpecificRecord record = Framing.decode(publish.getPayloadAsBytes());
+            SpecificRecord record = Framing.decode(download.record());
             if (record instanceof Members received) {
                 members.put(received, neighborhoods());
             } else if (!(record instanceof RelayedPublication relayed)) {

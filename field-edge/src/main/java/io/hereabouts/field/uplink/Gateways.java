@@ -4,13 +4,13 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
-import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.VersionVector;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /**
  * Tracks the gateways of a group (the edges that are connected to an uplink), and decides which runs this edge uploads.
@@ -53,6 +53,7 @@ public final class Gateways {
     private record Peer(int run, long heardAt) {}
 
     private final EdgeLoop loop;
+    private final LongSupplier ticks;
     private final FieldJournal journal;
     private final JournalStore store;
     private final String self;
@@ -65,8 +66,10 @@ public final class Gateways {
     private boolean isOnline;
     private volatile boolean isAnyOnline;
 
-    public Gateways(EdgeConfig config, EdgeLoop loop, FieldJournal journal, JournalStore store) {
+    /** @param ticks a monotonic clock, in milliseconds */
+    public Gateways(EdgeConfig config, EdgeLoop loop, LongSupplier ticks, FieldJournal journal, JournalStore store) {
         this.loop = loop;
+        this.ticks = ticks;
         this.journal = journal;
         this.store = store;
         this.self = config.edge().value();
@@ -77,14 +80,14 @@ public final class Gateways {
         online.clear();
         this.isAnyOnline = false;
         this.contact = store.value(CONTACT, Contact.class).orElse(new Contact(0, 0));
-        this.announcedAt = JournalThread.ticks() - BEAT_MILLIS;
-        this.storedAt = JournalThread.ticks() - STORE_MILLIS;
+        this.announcedAt = ticks.getAsLong() - BEAT_MILLIS;
+        this.storedAt = ticks.getAsLong() - STORE_MILLIS;
     }
 
     private void heard(String edge, State state) {
         state.uploaded.runs().forEach(run -> journal.uploaded(run, state.uploaded.get(run)));
         if (state.online && !edge.equals(self)) {
-            online.put(edge, new Peer(state.run, JournalThread.ticks()));
+            online.put(edge, new Peer(state.run, ticks.getAsLong()));
             contact = new Contact(contact.own, loop.now());
             isAnyOnline = true;
         } else {
@@ -95,7 +98,7 @@ public final class Gateways {
     /** Records that this edge's uplink has just responded, which makes this edge a gateway. */
     void contact() {
         contact = new Contact(loop.now(), loop.now());
-        onlineSince = isOnline ? onlineSince : JournalThread.ticks();
+        onlineSince = isOnline ? onlineSince : ticks.getAsLong();
         isOnline = true;
         isAnyOnline = true;
     }
@@ -112,7 +115,7 @@ public final class Gateways {
      * @param replicates whether the journal is replicated to a group; if not, no gateway state is written
      */
     public void tick(boolean replicates) {
-        long now = JournalThread.ticks();
+        long now = ticks.getAsLong();
         online.values().removeIf(peer -> now - peer.heardAt > SILENCE_MILLIS);
         isAnyOnline = isOnline || !online.isEmpty();
         if (isAnyOnline && now - storedAt >= STORE_MILLIS) {
@@ -132,7 +135,7 @@ public final class Gateways {
     /** Returns whether this edge is responsible for uploading the run. */
     boolean uploads(int run) {
         return run == journal.run()
-                || (JournalThread.ticks() - onlineSince >= GRACE_MILLIS
+                || (ticks.getAsLong() - onlineSince >= GRACE_MILLIS
                         && online.headMap(self).isEmpty()
                         && online.values().stream().noneMatch(peer -> peer.run == run));
     }

@@ -1,18 +1,20 @@
 package io.hereabouts.field.uplink;
 
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.JournalThread;
+import io.hereabouts.field.uplink.UplinkConnection.Download;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,25 +38,22 @@ public final class Uplink implements UplinkConnection.Listener {
      */
     private static final long WATERMARK_MILLIS = 2_500;
 
-    private record Session(Uploader up, Downloader down) {}
+    record Session(Uploader up, Downloader down) {}
 
-    private final UplinkConfig config;
-    private final EdgeConfig edgeConfig;
-    private final EdgeMetrics edgeMetrics;
-    private final JournalThread thread;
+    private final List<URI> addresses;
+    private final UplinkConnection.Connector connector;
+    private final LongSupplier ticks;
+    private final Function<UplinkConnection, Session> sessions;
     private final JournalStore store;
-    private final FieldJournal journal;
-    private final StoredMembers members;
     private final Demands demands;
     private final Gateways gateways;
-    private final UplinkMetrics metrics;
-    private final DeadLetterFile deadLetters;
+    private final Path deadLetterFile;
 
     /**
      * The messages that arrived before {@link #connected}. The MQTT client may report them before it reports the
      * CONNACK.
      */
-    private final List<Mqtt5Publish> early = new ArrayList<>();
+    private final List<Download> early = new ArrayList<>();
 
     private @Nullable UplinkConnection connection;
 
@@ -62,7 +61,7 @@ public final class Uplink implements UplinkConnection.Listener {
     private @Nullable Session session;
 
     private int attempts;
-    private long connectAt = JournalThread.ticks();
+    private long connectAt = Long.MIN_VALUE;
     private long pause = FIRST_PAUSE_MILLIS;
     private long heardAt;
     private long connectedAt;
@@ -78,7 +77,37 @@ public final class Uplink implements UplinkConnection.Listener {
     private long outageSince;
     private String problem = "";
 
-    public Uplink(
+    /**
+     * Creates an uplink that connects at the first {@link #advance}.
+     *
+     * @param ticks a monotonic clock, in milliseconds
+     * @param sessions creates the uploader and the downloader for a connection
+     */
+    Uplink(
+            List<URI> addresses,
+            UplinkConnection.Connector connector,
+            LongSupplier ticks,
+            Function<UplinkConnection, Session> sessions,
+            JournalStore store,
+            Demands demands,
+            Gateways gateways,
+            Path deadLetterFile) {
+        this.addresses = addresses;
+        this.connector = connector;
+        this.ticks = ticks;
+        this.sessions = sessions;
+        this.store = store;
+        this.demands = demands;
+        this.gateways = gateways;
+        this.deadLetterFile = deadLetterFile;
+    }
+
+    /**
+     * Wires an uplink that connects by MQTT.
+     *
+     * @param directory the directory of the dead-letter file
+     */
+    public static Uplink of(
             UplinkConfig config,
             Path directory,
             EdgeConfig edgeConfig,
@@ -90,17 +119,28 @@ public final class Uplink implements UplinkConnection.Listener {
             Demands demands,
             Gateways gateways,
             MeterRegistry registry) {
-        this.config = config;
-        this.edgeConfig = edgeConfig;
-        this.edgeMetrics = edgeMetrics;
-        this.thread = thread;
-        this.store = store;
-        this.journal = journal;
-        this.members = members;
-        this.demands = demands;
-        this.gateways = gateways;
-        this.metrics = new UplinkMetrics(registry);
-        this.deadLetters = new DeadLetterFile(directory);
+        var metrics = new UplinkMetrics(registry);
+        var deadLetters = new DeadLetterFile(directory);
+        return new Uplink(
+                config.addresses(),
+                MqttUplinkConnection.connector(config, edgeConfig.edge(), thread),
+                JournalThread::ticks,
+                connection -> new Session(
+                        new Uploader(connection, journal, store, gateways, deadLetters, metrics),
+                        new Downloader(
+                                edgeConfig,
+                                edgeMetrics,
+                                thread,
+                                store,
+                                journal,
+                                members,
+                                demands,
+                                connection,
+                                metrics)),
+                store,
+                demands,
+                gateways,
+                deadLetters.file);
     }
 
     /**
@@ -108,52 +148,47 @@ public final class Uplink implements UplinkConnection.Listener {
      * the journal.
      */
     public void advance() {
-        long now = JournalThread.ticks();
-        List<URI> addresses = config.addresses();
+        long now = ticks.getAsLong();
         if (connection == null && !stopped && !addresses.isEmpty() && now >= connectAt) {
-            connection = new UplinkConnection(
-                    addresses.get(attempts % addresses.size()), config, edgeConfig.edge(), thread, this);
             // The Keep Alive, in seconds, is 4/3 of the silence timeout and grows with it, because on a slow link a
             // PINGREQ has to wait behind a large message.
-            connection.open((int) (silence / 750));
+            connection = connector.open(currentAddress(), (int) (silence / 750), this);
         }
         if (session != null && now - heardAt > silence) {
             long waited = silence;
             silence = Math.min(2 * silence, MAX_SILENCE_MILLIS);
             failed("no answer for " + waited / 1_000 + " s", UplinkConnection.Failure.LOST);
         } else if (session != null && session.up.isStopped()) {
-            failed("cannot write to " + deadLetters.file, UplinkConnection.Failure.LOST);
+            failed("cannot write to " + deadLetterFile, UplinkConnection.Failure.LOST);
         }
         if (session == null) {
             demands.answer(demand -> Verdict.GRANTED);
         } else {
-            session.down.advance();
+            session.down.advance(now);
             session.up.advance();
         }
     }
 
     @Override
     public void connected(boolean sessionPresent) {
-        UplinkConnection open = Objects.requireNonNull(connection);
-        Downloader down =
-                new Downloader(edgeConfig, edgeMetrics, thread, store, journal, members, demands, open, metrics);
+        session = sessions.apply(Objects.requireNonNull(connection));
+        Downloader down = session.down;
         if (!sessionPresent && down.hadSubscriptions()) {
             LOG.warn("The uplink no longer has this edge's MQTT session; the messages queued in it are lost");
         }
-        session = new Session(new Uploader(open, journal, store, gateways, deadLetters, metrics), down);
-        heardAt = JournalThread.ticks();
+        heardAt = ticks.getAsLong();
         connectedAt = heardAt;
         early.forEach(down::received);
         early.clear();
     }
 
     @Override
-    public void received(Mqtt5Publish publish) {
-        heardAt = JournalThread.ticks();
+    public void received(Download download) {
+        heardAt = ticks.getAsLong();
         if (session == null) {
-            early.add(publish);
+            early.add(download);
         } else {
-            session.down.received(publish);
+            session.down.received(download);
         }
     }
 
@@ -163,7 +198,7 @@ public final class Uplink implements UplinkConnection.Listener {
      */
     @Override
     public void answered() {
-        heardAt = JournalThread.ticks();
+        heardAt = ticks.getAsLong();
         gateways.contact();
         if (heardAt - connectedAt > 4 * silence) {
             silence = SILENCE_MILLIS;
@@ -187,7 +222,7 @@ public final class Uplink implements UplinkConnection.Listener {
     @Override
     public void failed(String reason, UplinkConnection.Failure kind) {
         if (problem.isEmpty()) {
-            outageSince = JournalThread.ticks();
+            outageSince = ticks.getAsLong();
             LOG.warn(
                     "{} uplink {} ({}); working from the journal, and retrying",
                     online ? "Lost" : "Cannot reach",
@@ -197,16 +232,18 @@ public final class Uplink implements UplinkConnection.Listener {
             LOG.warn("Uplink {} has refused the connection: {}", address(), reason);
         }
         problem = address() + ": " + reason;
-        boolean mayDuplicate = session != null
-                && session.up.hasUnacknowledged()
-                && config.addresses().size() > 1;
+        boolean mayDuplicate = session != null && session.up.hasUnacknowledged() && addresses.size() > 1;
         disconnect();
-        connectAt = JournalThread.ticks() + (mayDuplicate ? WATERMARK_MILLIS : 0);
+        connectAt = ticks.getAsLong() + (mayDuplicate ? WATERMARK_MILLIS : 0);
         connectAt += kind == UplinkConnection.Failure.TAKEN_OVER ? TAKEN_OVER_MILLIS : 0;
-        if (++attempts % config.addresses().size() == 0) {
+        if (++attempts % addresses.size() == 0) {
             connectAt += pause;
             pause = Math.min(2 * pause, MAX_PAUSE_MILLIS);
         }
+    }
+
+    private URI currentAddress() {
+        return addresses.get(attempts % addresses.size());
     }
 
     private void disconnect() {
@@ -232,7 +269,7 @@ public final class Uplink implements UplinkConnection.Listener {
 
     /** Returns the path of the dead-letter file, which exists only after the uplink has rejected a publication. */
     public Path deadLetterFile() {
-        return deadLetters.file;
+        return deadLetterFile;
     }
 
     public boolean isOnline() {
@@ -241,7 +278,7 @@ public final class Uplink implements UplinkConnection.Listener {
 
     /** Returns the URL of the current connection, or an empty string if there is none. */
     public String address() {
-        return connection == null ? "" : connection.address.toString();
+        return connection == null ? "" : currentAddress().toString();
     }
 
     /** Returns the reason why the last connection failed, or an empty string while a connection works. */

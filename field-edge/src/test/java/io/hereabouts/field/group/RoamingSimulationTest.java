@@ -85,7 +85,7 @@ class RoamingSimulationTest {
             try {
                 scenario.accept(new Run(protocol, seed));
             } catch (AssertionError | RuntimeException e) {
-throw new AssertionError(protocol + " with seed " + seed + ": " + e.getMessage(), e);
+                throw new AssertionError(protocol + " with seed " + seed + ": " + e.getMessage(), e);
             }
         });
     }
@@ -117,7 +117,8 @@ throw new AssertionError(protocol + " with seed " + seed + ": " + e.getMessage()
         }
 
         private Protocol start(SimulatedGroup.Node node) {
-            SimulatedFieldEdge edge = edges.computeIfAbsent(node.id, id -> new SimulatedFieldEdge(node, replicates, group::now));
+            SimulatedFieldEdge edge =
+                    edges.computeIfAbsent(node.id, id -> new SimulatedFieldEdge(node, replicates, group::now));
             return replicates
                     ? new Replicate(node.journal, node, edge, random, /* batchBytes= */ 100)
                     : new Mft(node.id, group.now(), node, edge, random);
@@ -209,7 +210,9 @@ throw new AssertionError(protocol + " with seed " + seed + ": " + e.getMessage()
         }
 
         List<SimulatedFieldEdge> holders() {
-            return edges.values().stream().filter(SimulatedFieldEdge::hasSession).toList();
+            return edges.values().stream()
+                    .filter(SimulatedFieldEdge::hasSession)
+                    .toList();
         }
 
         private SimulatedFieldEdge anyEdge() {

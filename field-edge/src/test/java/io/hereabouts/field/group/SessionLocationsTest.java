@@ -69,7 +69,8 @@ class SessionLocationsTest {
     void shouldEndTheSessionEverywhereAtCleanStart() {
         locations.heard(CLIENT, session(THERE, true), NOTHING, 0);
 
-        assertThat(locations.connecting(CLIENT, new Connect("anna", true, 60), 0)).containsExactly(newSessionOf("anna"));
+        assertThat(locations.connecting(CLIENT, new Connect("anna", true, 60), 0))
+                .containsExactly(newSessionOf("anna"));
         assertThat(locations.changed(CLIENT, NOTHING, 0)).containsExactly(new Withdraw());
         assertThat(locations.changed(CLIENT, NOTHING, 0)).isEmpty();
     }

@@ -1,6 +1,5 @@
 package io.hereabouts.field.group;
 
-import io.hereabouts.field.group.SessionLocations.ReleaseCursor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.field.group.Announcement.Header;
@@ -11,6 +10,7 @@ import io.hereabouts.field.group.SessionLocations.Evict;
 import io.hereabouts.field.group.SessionLocations.Local;
 import io.hereabouts.field.group.SessionLocations.Offer;
 import io.hereabouts.field.group.SessionLocations.ReadCursor;
+import io.hereabouts.field.group.SessionLocations.ReleaseCursor;
 import io.hereabouts.field.group.SessionLocations.Replay;
 import io.hereabouts.field.group.SessionLocations.ResumeAtEnd;
 import io.hereabouts.field.group.SessionLocations.StoreCursor;
@@ -260,7 +260,8 @@ final class SimulatedFieldEdge implements Protocol.Host {
     private void perform(List<Action> actions) {
         for (Action action : actions) {
             if (action instanceof Announce announce) {
-                tellGroup(() -> node.protocol.subscribe(CLIENT, announce.session().toFilters()));
+                tellGroup(
+                        () -> node.protocol.subscribe(CLIENT, announce.session().toFilters()));
             } else if (action instanceof Withdraw) {
                 tellGroup(this::withdraw);
             } else if (action instanceof StoreCursor store) {

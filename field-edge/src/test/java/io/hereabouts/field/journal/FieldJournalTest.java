@@ -178,6 +178,7 @@ class FieldJournalTest {
         space.dispatched(store.end());
         space.check();
         assertThat(space.full()).isPresent();
+        assertThat(space.notReady()).singleElement().asString().contains("field.journal-bytes");
         assertThat(store.read(0, 2 * JOURNAL_BYTES)).hasSize(13);
 
         journal.uploaded(journal.run(), 13);
