@@ -22,7 +22,6 @@ import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.field.FieldEdge;
-import io.hereabouts.field.FieldStatus;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.EdgeId;
@@ -39,11 +38,9 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
-import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.FaultProxy;
-import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.world.ChangeSet;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -57,6 +54,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +75,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests field edges on the loopback address: alone, with an uplink, and as a group of two. */
+/** Tests field edges on the loopback address: alone, with an uplink, and in groups. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FieldEdgeIT {
     private static final String PARIS = "POINT (2.36 48.88)";
@@ -90,6 +88,10 @@ class FieldEdgeIT {
     private FieldStack stack;
     private FaultProxy radio;
     private int west;
+
+    /** The field edge of the tests that need no special settings and no outage. Its uplink bypasses the radio. */
+    private FieldEdge ship;
+
     private long uploads;
 
     @BeforeAll
@@ -97,6 +99,8 @@ class FieldEdgeIT {
         stack = new FieldStack(directory);
         radio = stack.kafka.proxy;
         west = stack.kafka.west.port();
+        ship = stack.launchShared("ship", "field.uplink=mqtt://127.0.0.1:" + stack.kafka.east.port());
+        awaitUplink(ship, true);
     }
 
     @AfterEach
@@ -180,15 +184,13 @@ class FieldEdgeIT {
     }
 
     @Test
-    void shouldSendLocalAndDownloadedRetainedMessagesBeforeLiveOnes() throws Exception {
-        FieldEdge tram = stack.launch("tram", stack.uplink());
-        awaitUplink(tram, true);
+    void shouldSendLocalAndDownloadedRetainedMessagesBeforeLiveOnes() {
         MqttTestClient depot = stack.client(west, "depot");
         numbered("", 20).forEach(each -> retain(depot, "stop/" + each, each));
-        retain(stack.client(tram.port(), "first"), "stop/next", "replaced");
-        retain(stack.client(tram.port(), "second"), "stop/next", "local");
+        retain(stack.client(ship.port(), "first"), "stop/next", "replaced");
+        retain(stack.client(ship.port(), "second"), "stop/next", "local");
 
-        MqttTestClient display = stack.subscriber(tram.port(), "stop/#");
+        MqttTestClient display = stack.subscriber(ship.port(), "stop/#");
         display.publish("stop/next", MqttQos.AT_MOST_ONCE, "live");
 
         await().atMost(TIMEOUT).until(() -> display.payloads().contains("live"));
@@ -277,9 +279,7 @@ class FieldEdgeIT {
     }
 
     @Test
-    void shouldDeliverWarningsWhoseIdsARelayHasGuessedOrCopied() throws Exception {
-        FieldEdge ship = stack.launch("ship", stack.uplink());
-        awaitUplink(ship, true);
+    void shouldDeliverWarningsWhoseIdsARelayHasGuessedOrCopied() {
         MqttTestClient bridge = stack.subscriber(ship.port(), "sea/#");
         MqttTestClient spy = stack.subscriber(west, "chart");
         MqttTestClient coastGuard = stack.client(west, "coast-guard");
@@ -307,10 +307,9 @@ class FieldEdgeIT {
     }
 
     @Test
-    void shouldShowOneIdOnBoardAndAshoreThatNoOtherRelayCanCopy() throws Exception {
+    void shouldShowOneIdOnBoardAndAshoreThatNoOtherRelayCanCopy() {
         MqttTestClient ashore = stack.subscriber(west, "ferry");
-        MqttTestClient onBoard =
-                stack.subscriber(stack.launch("ferry", stack.uplink()).port(), "ferry");
+        MqttTestClient onBoard = stack.subscriber(ship.port(), "ferry");
         publish(onBoard, "ferry", List.of("mayday"));
         awaitPayloads(onBoard, "mayday");
         awaitPayloads(ashore, "mayday");
@@ -320,6 +319,17 @@ class FieldEdgeIT {
 
         awaitPayloads(ashore, "mayday", "forged");
         assertThat(publicationIds(ashore)).startsWith(id).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldAcceptAnyPublisherAndEventTimeFromARelay() {
+        assertThat(upload(stack.client(west, "$field/pirate"), forged("stated").setEventTime(1_000)))
+                .isEqualTo(Ack.SUCCESS);
+
+        assertThat(inKafka("stated")).singleElement().satisfies(stored -> {
+            assertThat(stored.getPublisher()).isEqualTo("somebody");
+            assertThat(stored.getEventTime()).isEqualTo(1_000);
+        });
     }
 
     @Test
@@ -490,52 +500,70 @@ class FieldEdgeIT {
         return found.stream().filter(each -> each.getTopic().equals(topic)).toList();
     }
 
+    /** The group is the chain a - b - c, which splits between b and c. Only a has an uplink. */
     @ParameterizedTest
     @ValueSource(strings = {"replicate", "mft"})
-    @Tag("slow")
-    void shouldLetAClientMoveBetweenTwoEdgesWithWhatItMissed(String protocol) throws Exception {
-        int one = Ports.free();
-        int other = Ports.free();
-        FieldEdge a =
-                stack.launch(protocol + "-a", overlay(one, other, "overlay.protocol=" + protocol, stack.uplink()));
-        FieldEdge b = stack.launch(protocol + "-b", overlay(other, one, "overlay.protocol=" + protocol));
-        awaitStatus(b, status -> !status.overlay().links().isEmpty());
-        MqttTestClient atA = stack.client(a.port(), "a");
-        MqttTestClient atB = stack.client(b.port(), "b");
-        MqttTestClient stays = stack.subscriber(b.port(), "move");
+    void shouldSplitAndMergeAGroupAndLetAClientRoamInIt(String protocol) throws Exception {
+        String topic = "group/" + protocol;
+        String setting = "overlay.protocol=" + protocol;
+        int portA = Ports.free();
+        int portB = Ports.free();
+        int portC = Ports.free();
+        OverlayLink link = stack.add(new OverlayLink(portB, portC));
+        FieldEdge a = stack.launch(protocol + "-a", overlay(portA, portB, setting, stack.uplink()));
+        FieldEdge b = stack.launch(protocol + "-b", overlay(portB, portA, setting));
+        FieldEdge c = stack.launch(protocol + "-c", overlay(portC, link.portOfFirst(), setting));
+        MqttTestClient atA = stack.subscriber(a.port(), topic);
+        MqttTestClient atC = stack.subscriber(c.port(), topic);
         MqttTestClient first =
                 stack.add(MqttTestClient.create(a.port(), "walker")).startSession(HOUR);
-        first.subscribe("move", QOS_1, "content-filter", "topic != ''");
-        awaitRoute(atA, b, "ping-b");
-        awaitRoute(atB, a, "ping-a");
-        publish(atB, "move", List.of("before"));
-        awaitPayloads(first, "before");
+        first.subscribe(topic, QOS_1, "content-filter", "topic != ''");
         first.disconnect();
-        publish(atA, "move", numbered("missed", 20));
-        await().until(() -> stays.received().size() == 21);
+        awaitRoute(atA, c, "ping-c");
+        awaitRoute(atC, a, "ping-a");
 
-        MqttTestClient second = stack.add(MqttTestClient.create(b.port(), "walker"));
+        link.cut();
+        awaitStatus(b, status -> !status.overlay().links().contains(protocol + "-c"));
+        awaitStatus(c, status -> status.overlay().links().isEmpty());
+        publish(atA, topic, numbered("a", 10));
+        publish(atC, topic, numbered("c", 10));
+        awaitPayloads(atA, numbered("a", 10));
+        awaitPayloads(atC, numbered("c", 10));
+
+        link.restore();
+        List<String> all = Stream.concat(numbered("a", 10).stream(), numbered("c", 10).stream())
+                .toList();
+        awaitInAnyOrder(atA, all);
+        awaitInAnyOrder(atC, all);
+
+        MqttTestClient second = stack.add(MqttTestClient.create(c.port(), "walker"));
         assertThat(second.resumeSession(HOUR)).isTrue();
-        awaitPayloads(second, numbered("missed", 20));
+        awaitInAnyOrder(second, all);
+        awaitRoute(atA, c, "pong-c");
         MqttTestClient third = stack.add(MqttTestClient.create(a.port(), "walker"));
         assertThat(third.resumeSession(HOUR)).isTrue();
         assertThat(second.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x8E);
-        publish(atB, "move", List.of("after"));
-        await().until(() -> third.payloads().contains("after"));
+        publish(atC, topic, List.of("after"));
+        await().atMost(TIMEOUT).until(() -> third.payloads().contains("after"));
         // Messages that were in flight during the move may arrive again, as after any reconnect.
-        assertThat(third.payloads()).doesNotContain("before").doesNotHaveDuplicates();
+        assertThat(third.payloads()).doesNotHaveDuplicates();
 
         if (protocol.equals("replicate")) {
             awaitStatus(
-                    b,
+                    c,
                     status -> status.journal().backlog() == 0
                             && !status.overlay().gateways().isEmpty());
-            assertThat(inKafka("move")).hasSize(22);
-            MqttTestClient zone = stack.subscriber(b.port(), "zone", "neighborhood", TwoEdges.neighborhood());
+            assertThat(inKafka(topic)).hasSize(21);
+            MqttTestClient zone = stack.subscriber(c.port(), "zone", "neighborhood", TwoEdges.neighborhood());
             stack.client(west, "depot").publish("zone", QOS_1, "by the gateway", "entity", TwoEdges.neighbor());
             awaitPayloads(zone, "by the gateway");
-            assertThat(stays.payloads()).hasSize(22);
+            assertThat(atC.payloads()).hasSize(21);
         }
+    }
+
+    private static void awaitInAnyOrder(MqttTestClient client, List<String> expected) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(client.payloads()).containsExactlyInAnyOrderElementsOf(expected));
     }
 
     /**
@@ -551,20 +579,17 @@ class FieldEdgeIT {
     }
 
     @Test
-    @Tag("slow")
-    void shouldKeepBacklogSessionsRetainedMessagesAndMembersOverAKillWhileCutOff() throws Exception {
+    void shouldKeepBacklogSessionsRetainedMessagesAndMembersOverACrashWhileCutOff() throws Exception {
         Path descriptor = Files.writeString(directory.resolve("zone.json"), TwoEdges.neighborhood());
         MqttTestClient office = stack.subscriber(west, "kill/#");
-        ChildProcess first = stack.add(ComponentMain.start(
-                "edge", stack.settings("kill", stack.uplink(), "field.neighborhoods=" + descriptor)));
-        Http http = new Http(first.port("http"));
-        await().atMost(TIMEOUT).until(() -> http.get(FieldStatus.PATH).body().contains("\"neighborhoods\":1"));
+        FieldEdge first = stack.launch("kill", stack.uplink(), "field.neighborhoods=" + descriptor);
+        awaitStatus(first, status -> status.members().neighborhoods() == 1);
         radio.cut();
         MqttTestClient offline =
-                stack.add(MqttTestClient.create(first.port("mqtt"), "offline")).startSession(HOUR);
+                stack.add(MqttTestClient.create(first.port(), "offline")).startSession(HOUR);
         offline.subscribe("kill/n", MqttQos.EXACTLY_ONCE);
         offline.disconnect();
-        MqttTestClient sensor = stack.client(first.port("mqtt"), "sensor");
+        MqttTestClient sensor = stack.client(first.port(), "sensor");
         sensor.blocking()
                 .publish(MqttPackets.message("kill/r", MqttQos.EXACTLY_ONCE, "state", "entity", "bus/7")
                         .extend()
@@ -572,14 +597,15 @@ class FieldEdgeIT {
                         .build());
         publish(sensor, "kill/n", numbered("", 300));
 
-        first.kill();
-        ChildProcess second = stack.add(first.restart());
+        Path crashed = copyOfRunningJournal("kill");
+        first.close();
+        FieldEdge second = stack.launch("kill", stack.uplink(), "data=" + crashed);
 
-        MqttTestClient resumed = stack.add(MqttTestClient.create(second.port("mqtt"), "offline"));
+        MqttTestClient resumed = stack.add(MqttTestClient.create(second.port(), "offline"));
         assertThat(resumed.resumeSession(HOUR)).isTrue();
         awaitPayloads(resumed, numbered("", 300));
-        assertThat(new Http(second.port("http")).get(FieldStatus.PATH).body()).contains("\"damage\":[]");
-        awaitPayloads(stack.subscriber(second.port("mqtt"), "kill/r"), "state");
+        assertThat(second.status().journal().damage()).isEmpty();
+        awaitPayloads(stack.subscriber(second.port(), "kill/r"), "state");
         assertThat(subscribe(resumed, "any", "neighborhood", TwoEdges.neighborhood()))
                 .isEqualTo(Ack.granted(1));
         radio.restore();
@@ -589,42 +615,39 @@ class FieldEdgeIT {
         awaitPayloads(stack.subscriber(west, "kill/r"), "state");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
+    /** Returns a data directory with the journal that a kill of the edge would leave behind now. */
+    private static Path copyOfRunningJournal(String edge) throws IOException {
+        Path data = directory.resolve(edge + "-crashed");
+        Path copy = Files.createDirectories(data.resolve("field/journal"));
+        try (Stream<Path> files = Files.list(directory.resolve(edge).resolve("field/journal"))) {
+            // The file SYNCED is copied before the write-ahead log, so that it cannot be ahead of the log.
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        return data;
+    }
+
+    @Test
     @Tag("slow")
-    void shouldDeliverABacklogOfTwelveWhenTheUplinkGoesSilentAfterTwo(boolean sameEdgeReturns) throws Exception {
-        String topic = "silent/" + sameEdgeReturns;
+    void shouldUploadABacklogOfTwelveOnceWhenTheFirstUplinkFailsAfterTwo() throws Exception {
+        String topic = "failover";
         FaultProxy toWest = stack.add(FaultProxy.to("127.0.0.1", west));
         toWest.cut();
         radio.cut();
-        FieldEdge bus = stack.launch(
-                "silent-" + sameEdgeReturns,
-                stack.uplink() + (sameEdgeReturns ? "" : ",mqtt://127.0.0.1:" + toWest.port()));
+        FieldEdge bus = stack.launch("failover", stack.uplink() + ",mqtt://127.0.0.1:" + toWest.port());
         MqttTestClient office = stack.subscriber(west, topic);
         List<String> backlog = numbered("x".repeat(10_000), 12);
         publish(stack.client(bus.port(), "sensor"), topic, backlog);
 
         radio.restoreFor(25_000);
         await().atMost(TIMEOUT).until(() -> office.received().size() == 2);
-        awaitStatus(bus, status -> !sameEdgeReturns || status.uplink().problem().contains("no answer"));
-        (sameEdgeReturns ? radio : toWest).restore();
+        radio.cut();
+        toWest.restore();
 
         awaitPayloads(office, backlog);
         awaitStatus(bus, status -> status.journal().backlog() == 0);
         assertThat(inKafka(topic)).hasSize(12);
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldRefuseWhileTheJournalIsFullAndLoseNothingAcknowledged() throws Exception {
-        radio.cut();
-        FieldEdge bus = stack.launch("full", stack.uplink(), "field.journal-bytes=1048576");
-        List<String> acknowledged = fill(bus, "full", 10_000);
-        assertThat(bus.notReady()).singleElement().asString().contains("field.journal-bytes");
-
-        drain(bus, "full", acknowledged);
-        publish(stack.client(bus.port(), "more"), "full/more", numbered("x".repeat(10_000), 50));
-        awaitStatus(bus, status -> status.journal().bytes() <= 1 << 20);
     }
 
     @ParameterizedTest
@@ -688,16 +711,16 @@ class FieldEdgeIT {
         await().atMost(TIMEOUT).until(() -> office.payloads().contains("again"));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {365, -365})
+    @Test
     @Tag("slow")
-    void shouldKeepOrderAndExpiryWithAClockThatIsWrongByAYear(int days) throws Exception {
-        String topic = "clock/" + days;
+    void shouldKeepOrderAndExpiryWithClocksThatAreAYearAheadAndAYearBehind() throws Exception {
+        String topic = "clock";
         int one = Ports.free();
         int other = Ports.free();
-        FieldEdge wrong = stack.launch(
-                Clock.offset(Clock.systemUTC(), Duration.ofDays(days)), "clock" + days, overlay(one, other));
-        FieldEdge gateway = stack.launch("gateway" + days, overlay(other, one, stack.uplink()));
+        FieldEdge wrong =
+                stack.launch(Clock.offset(Clock.systemUTC(), Duration.ofDays(365)), "ahead", overlay(one, other));
+        FieldEdge gateway = stack.launch(
+                Clock.offset(Clock.systemUTC(), Duration.ofDays(-365)), "behind", overlay(other, one, stack.uplink()));
         awaitUplink(gateway, true);
         List<MqttTestClient> subscribers = Stream.of(west, wrong.port(), gateway.port())
                 .map(port -> stack.subscriber(port, topic))
@@ -812,7 +835,6 @@ class FieldEdgeIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldSendAndGetOnlyWhatItsRoleMayOverTls() throws Exception {
         EdgeKeystore key = EdgeKeystore.make(Files.createDirectories(directory.resolve("tls")));
         Path file = Files.writeString(

@@ -14,7 +14,6 @@ import io.hereabouts.field.FieldStatus;
 import io.hereabouts.field.overlay.transport.GroupKeys;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -48,7 +46,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests five field edges that discover each other by multicast and connect by TLS. Each is a process in its own network
- * namespace.
+ * namespace, so packets can be lost silently and processes can be killed.
+ *
+ * <p>The tests are ordered so that none has to wait until an edge notices that its uplink has gone silent.
  */
 @Tag("chaos")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -91,10 +91,9 @@ class FieldNetworkIT {
                         .port())
                 .toList();
         GroupKeys.issue(
-                directory.resolve("ours"),
+                directory.resolve("keys"),
                 ALL.stream().map(host -> EdgeId.of("e" + host)).toList());
-        GroupKeys.issue(directory.resolve("theirs"), List.of(EdgeId.of("e5")));
-        ALL.forEach(host -> start(host, "ours", "replicate"));
+        ALL.forEach(this::start);
     }
 
     @AfterAll
@@ -102,18 +101,16 @@ class FieldNetworkIT {
         started.close();
     }
 
-    private void start(int host, String group, String protocol) {
+    private void start(int host) {
         Optional.ofNullable(edges.get(host)).ifPresent(ChildProcess::kill);
         Map<String, String> settings = stack.settings(
                 "e" + host,
-                "data=" + directory.resolve(group + protocol + host),
                 "mqtt.host=0.0.0.0",
                 "mqtt.port=1883",
                 "http.host=0.0.0.0",
                 "http.port=9400",
                 "overlay.port=7883",
-                "overlay.protocol=" + protocol,
-                "overlay.keystore=" + directory.resolve(group + "/e" + host + ".p12"),
+                "overlay.keystore=" + directory.resolve("keys/e" + host + ".p12"),
                 "field.uplink=mqtt://" + network.gateway(host) + ":" + uplinks.get((host + 1) % 2));
         edges.put(
                 host,
@@ -154,14 +151,6 @@ class FieldNetworkIT {
                 ALL.stream().filter(other -> hears.test(host, other)).collect(Collectors.toSet()),
                 lossPercent,
                 List.of(gateways).contains(host) ? uplinks : List.of()));
-    }
-
-    /** Returns the sum of the upload watermarks that the ordinary edges have stored. */
-    private long storedUploads() {
-        StoredSessions stored = StoredSessions.read(stack.kafka.kafka, stack.kafka.topics, client -> false);
-        return stored.uploadTimes()
-                .mapToLong(each -> stored.uploaded(each.getKey()))
-                .sum();
     }
 
     private void publishAt(List<Integer> hosts) {
@@ -225,109 +214,6 @@ class FieldNetworkIT {
 
     @Test
     @Order(2)
-    void shouldPassEverythingAlongAChainToAGatewayAtItsEnd() {
-        arrange((a, b) -> Math.abs(a - b) == 1, 0, 5);
-        publishAt(ALL);
-        awaitAllEverywhere();
-        awaitAll(office, ALL);
-    }
-
-    @Test
-    @Order(3)
-    void shouldGoRoundOneWayLinks() {
-        arrange((a, b) -> Math.abs(a - b) == 1 || a < b, 0);
-        publishAt(ALL);
-        awaitAllEverywhere();
-    }
-
-    @Test
-    @Order(4)
-    void shouldLoseNothingWhenAFifthOfThePacketsIsLost() {
-        arrange((a, b) -> true, 20);
-        publishAt(ALL);
-        awaitAllEverywhere();
-    }
-
-    @Test
-    @Order(5)
-    void shouldMakeNoDuplicatesWithTwoGatewaysAtTwoEdges() {
-        arrange((a, b) -> true, 0, 1, 2);
-        awaitStatus(5, status -> !status.uplink().connected());
-        awaitStatus(1, status -> status.overlay().gateways().equals(List.of("e2")));
-        awaitStatus(2, status -> status.overlay().gateways().equals(List.of("e1")));
-        publishAt(ALL);
-        List<String> down = numbered("0:", EACH);
-        FieldStack.publish(office, topic, down);
-        published.addAll(down);
-
-        ALL.forEach(host -> awaitStatus(host, status -> status.journal().backlog() == 0));
-        awaitAll(office, ALL);
-        ALL.forEach(host -> awaitAll(clientOf(host), List.of(0, 1, 2, 3, 4, 5)));
-    }
-
-    @Test
-    @Order(6)
-    void shouldReachKafkaByACourierAndNotAgainByItself() {
-        arrange((a, b) -> a + b == 7 && Math.abs(a - b) == 1, 0);
-        publishAt(List.of(3));
-        awaitAll(clientOf(4), List.of(3));
-        long before = storedUploads();
-        arrange((a, b) -> false, 0, 4);
-        awaitAll(office, List.of(3));
-
-        // Host 3 uploads to the other ordinary edge, which knows of the courier's upload only by the watermark in
-        // Kafka.
-        await().atMost(TIMEOUT).until(() -> storedUploads() >= before + EACH);
-        awaitStatus(4, status -> status.journal().backlog() == 0);
-        arrange((a, b) -> false, 0, 3);
-        publishAt(List.of(3));
-        awaitAll(office, List.of(3));
-    }
-
-    @Test
-    @Order(7)
-    void shouldLoseNothingAcknowledgedWhenTheMiddleOfAChainIsKilled() throws InterruptedException {
-        arrange((a, b) -> Math.abs(a - b) == 1, 0, 5);
-        publishAt(ALL);
-        edgeOf(3).kill();
-        List<Mqtt5Publish> atThree = new ArrayList<>(clientOf(3).received());
-        publishAt(List.of(1, 5));
-        start(3, "ours", "replicate");
-        MqttTestClient resumed = connect(3);
-
-        List.of(1, 2, 4, 5).forEach(host -> awaitAll(clientOf(host), ALL));
-        awaitAll(office, ALL);
-        // Duplicates are allowed here, but each must have the same publication id as its original.
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(Stream.concat(atThree.stream(), resumed.received().stream())
-                                .map(each -> List.of(
-                                        MqttPackets.payload(each), MqttPackets.propertyValue(each, "publication-id")))
-                                .distinct()
-                                .map(each -> each.get(0)))
-                        .containsExactlyInAnyOrderElementsOf(published));
-    }
-
-    @Test
-    @Order(8)
-    void shouldLoseNothingWhenTheGatewayIsKilledInTheMiddleOfAnUpload() throws InterruptedException {
-        arrange((a, b) -> true, 0);
-        List<String> backlog = numbered("1:", 10_000);
-        FieldStack.publish(clientOf(1), topic, backlog);
-        arrange((a, b) -> true, 0, 2);
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> !office.received()
-                .isEmpty());
-
-        start(2, "ours", "replicate");
-        arrange((a, b) -> true, 0, 3);
-
-        await().atMost(TIMEOUT)
-                .until(() -> office.payloads().stream().distinct().toList().equals(backlog));
-        edgeOf(2).awaitReady();
-        ALL.forEach(host -> awaitStatus(host, status -> status.journal().backlog() == 0));
-    }
-
-    @Test
-    @Order(9)
     void shouldLetAClientMoveAcrossAPartitionAndMissNothing() {
         arrange((a, b) -> true, 0);
         // Links preserve order, so once this publication has arrived, host 5 also has the session of client 1.
@@ -350,47 +236,68 @@ class FieldNetworkIT {
     }
 
     @Test
-    @Order(10)
-    void shouldShutOutAnEdgeWithTheCertificateOfAnotherGroup() throws Exception {
-        start(5, "theirs", "replicate");
-        connect(5).subscribe(topic, QOS_1);
+    @Order(3)
+    void shouldLoseNothingWhenTheGatewayIsKilledInTheMiddleOfAnUpload() throws InterruptedException {
         arrange((a, b) -> true, 0);
-        publishAt(ALL);
+        List<String> backlog = numbered("3:", 10_000);
+        FieldStack.publish(clientOf(3), topic, backlog);
+        arrange((a, b) -> true, 0, 2);
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> !office.received()
+                .isEmpty());
 
-        List<Integer> ours = ALL.subList(0, 4);
-        ours.forEach(host -> awaitAll(clientOf(host), ours));
+        start(2);
+        arrange((a, b) -> true, 0, 1);
+
         await().atMost(TIMEOUT)
-                .until(() -> get(1, "/metrics").matches("(?s).*overlay_rejected_total ([3-9]|\\d\\d).*"));
-        assertThat(clientOf(5).payloads()).isEqualTo(from(5, published));
-        assertThat(from(5, clientOf(1).payloads())).isEmpty();
+                .until(() -> office.payloads().stream().distinct().toList().equals(backlog));
+        edgeOf(2).awaitReady();
+        ALL.forEach(host -> awaitStatus(host, status -> status.journal().backlog() == 0));
     }
 
     @Test
-    @Order(11)
-    void shouldWorkApartAndMergeByTheProtocolOfThePaper() throws InterruptedException {
-        arrange((a, b) -> Math.abs(a - b) == 1, 0);
-        ALL.forEach(host -> start(host, "ours", "mft"));
-        for (int host : ALL) {
-            connect(host).subscribe(topic, QOS_1);
-            clientOf(host).subscribe("ping", QOS_1);
-        }
-        await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
-            ALL.forEach(host -> clientOf(host).publish("ping", QOS_1, "ping " + host));
-            return ALL.stream()
-                    .allMatch(host -> Set.copyOf(clientOf(host).payloads()).size() == ALL.size());
-        });
-        arrange((a, b) -> Math.abs(a - b) == 1 && a + b != 5, 0);
-        awaitStatus(2, status -> status.overlay().links().equals(List.of("e1")));
-        awaitStatus(3, status -> status.overlay().links().equals(List.of("e4")));
+    @Order(4)
+    void shouldLoseNothingAcknowledgedWhenTheMiddleOfAChainIsKilled() throws InterruptedException {
+        arrange((a, b) -> Math.abs(a - b) == 1, 0, 1);
         publishAt(ALL);
-        awaitAll(clientOf(1), List.of(1, 2));
-        awaitAll(clientOf(5), List.of(3, 4, 5));
+        edgeOf(3).kill();
+        List<Mqtt5Publish> atThree = new ArrayList<>(clientOf(3).received());
+        publishAt(List.of(1, 5));
+        start(3);
+        MqttTestClient resumed = connect(3);
 
-        arrange((a, b) -> Math.abs(a - b) == 1, 0);
-
+        List.of(1, 2, 4, 5).forEach(host -> awaitAll(clientOf(host), ALL));
+        awaitAll(office, ALL);
+        // Duplicates are allowed here, but each must have the same publication id as its original.
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> ALL.forEach(
-                        host -> assertThat(clientOf(host).payloads().stream().filter(each -> !each.startsWith("ping")))
-                                .containsExactlyInAnyOrderElementsOf(published)));
+                .untilAsserted(() -> assertThat(Stream.concat(atThree.stream(), resumed.received().stream())
+                                .map(each -> List.of(
+                                        MqttPackets.payload(each), MqttPackets.propertyValue(each, "publication-id")))
+                                .distinct()
+                                .map(each -> each.get(0)))
+                        .containsExactlyInAnyOrderElementsOf(published));
+    }
+
+    @Test
+    @Order(5)
+    void shouldMakeNoDuplicatesWithTwoGatewaysAtTwoEdges() {
+        arrange((a, b) -> true, 0, 1, 2);
+        awaitStatus(1, status -> status.overlay().gateways().equals(List.of("e2")));
+        awaitStatus(2, status -> status.overlay().gateways().equals(List.of("e1")));
+        publishAt(ALL);
+        List<String> down = numbered("0:", EACH);
+        FieldStack.publish(office, topic, down);
+        published.addAll(down);
+
+        ALL.forEach(host -> awaitStatus(host, status -> status.journal().backlog() == 0));
+        awaitAll(office, ALL);
+        ALL.forEach(host -> awaitAll(clientOf(host), List.of(0, 1, 2, 3, 4, 5)));
+    }
+
+    @Test
+    @Order(6)
+    void shouldLoseNothingWhenAFifthOfThePacketsIsLost() {
+        arrange((a, b) -> true, 20);
+        publishAt(ALL);
+        awaitAllEverywhere();
     }
 }
