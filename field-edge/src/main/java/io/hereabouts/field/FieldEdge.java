@@ -252,7 +252,6 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         return hivemq.port();
     }
 
-    /** Returns the port of each MQTT listener. */
     public Map<MqttListener, Integer> ports() {
         return hivemq.ports();
     }

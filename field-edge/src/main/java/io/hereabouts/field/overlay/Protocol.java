@@ -11,7 +11,6 @@ import java.util.Set;
  */
 public interface Protocol {
 
-    /** The network through which the protocol sends its messages. */
     interface Network {
         /** Sends a message to all edges in range. The message may be lost without notice. */
         void broadcast(Message message);
