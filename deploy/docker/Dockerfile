@@ -4,7 +4,8 @@
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /src
 COPY . .
-RUN mvn -B -q -T 2 -Dquick -pl cli -am package
+RUN mvn -B -q -T 2 -Dquick -pl cli -am package \
+    && java deploy/TrimRocksDb.java cli/target/quick/hereabouts/lib
 
 FROM eclipse-temurin:17-jre AS hereabouts
 RUN groupadd --system --gid 10001 hereabouts \

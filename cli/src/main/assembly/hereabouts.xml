@@ -5,7 +5,17 @@
     <format>dir</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
-  <componentDescriptors>
-    <componentDescriptor>program.xml</componentDescriptor>
-  </componentDescriptors>
+  <files>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/hereabouts</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+  </files>
+  <dependencySets>
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </dependencySet>
+  </dependencySets>
 </assembly>

@@ -4,10 +4,21 @@
   <formats>
     <format>tar.gz</format>
   </formats>
-  <componentDescriptors>
-    <componentDescriptor>program.xml</componentDescriptor>
-  </componentDescriptors>
+  <dependencySets>
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <excludes>
+        <exclude>org.rocksdb:rocksdbjni</exclude>
+      </excludes>
+    </dependencySet>
+  </dependencySets>
   <files>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/hereabouts</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
     <file>
       <source>${project.build.directory}/sbom.cdx.json</source>
     </file>
@@ -21,6 +32,12 @@
     </file>
   </files>
   <fileSets>
+    <fileSet>
+      <!-- RocksDB for the supported platforms only; see deploy/TrimRocksDb.java. -->
+      <directory>${project.build.directory}/rocksdb</directory>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory>.</outputDirectory>

@@ -1,6 +1,7 @@
 package io.hereabouts.cli;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Help;
@@ -65,12 +66,9 @@ final class HelpLayout {
         for (Group group : GROUPS) {
             text.append("%n%s:%n".formatted(group.heading()));
             for (String name : group.commands()) {
-                Help command = help.subcommands().get(name);
-                // The command perf is missing if its module is not on the class path.
-                if (command != null) {
-                    String summary = command.commandSpec().usageMessage().description()[0];
-                    text.append("  %-10s%s%n".formatted(name, summary));
-                }
+                CommandSpec command =
+                        Objects.requireNonNull(help.subcommands().get(name)).commandSpec();
+                text.append("  %-10s%s%n".formatted(name, command.usageMessage().description()[0]));
             }
         }
         return text.toString();

@@ -66,6 +66,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ReplayCommand.class,
             SinkCommand.class,
             SourceCommand.class,
+            PerfPlaceholder.class,
         },
         footer = {
             "# Try Hereabouts in a generated town.",
@@ -95,13 +96,15 @@ public final class Hereabouts {
     /**
      * Returns the tree of commands.
      *
-     * @param more the picocli classes of further top-level commands, which a tool such as {@code perf} adds
+     * @param more the picocli classes of further top-level commands, which a tool such as {@code perf} adds.
+     *     They replace commands of the same name.
      */
     public static CommandLine commandLine(Class<?>... more) {
         CommandLine commands = new CommandLine(new Hereabouts());
         for (Class<?> type : more) {
             CommandLine command = new CommandLine(type);
             CommandTree.addHelp(command.getCommandSpec(), false);
+            commands.getCommandSpec().removeSubcommand(command.getCommandName());
             commands.addSubcommand(command);
         }
         return commands.setCaseInsensitiveEnumValuesAllowed(true)

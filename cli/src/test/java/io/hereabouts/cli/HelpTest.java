@@ -71,6 +71,13 @@ class HelpTest {
     }
 
     @Test
+    void shouldSayThatPerfNeedsACheckout() {
+        assertThat(run("perf", "e2e", "publish", "--qos", "1")).isEqualTo(2);
+
+        assertThat(err.toString()).contains("perf needs a checkout").hasLineCount(1);
+    }
+
+    @Test
     void shouldShowTheHelpOfANestedCommand() {
         assertThat(run("help", "world", "import")).isZero();
 

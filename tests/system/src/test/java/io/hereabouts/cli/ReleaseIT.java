@@ -50,27 +50,35 @@ class ReleaseIT {
     }
 
     @Test
-    void shouldRunTheStackWithoutBenchmarkLibraries() throws Exception {
-        String output = run("HEREABOUTS_JAVA_OPTS=-XshowSettings:properties hereabouts demo --for 3s");
-
-        assertThat(output).contains("all invariants hold");
-        List<Path> classPath = jars().filter(jar -> output.contains("/" + home.relativize(jar)))
-                .toList();
-        assertThat(classPath).contains(home.resolve("lib/hereabouts-cli-" + VERSION + ".jar"));
-        for (Path jar : classPath) {
-            assertThat(entries(jar).stream().filter(name -> name.matches(".*/(jmh|xchart|vectorgraphics2d|jfree)/")))
-                    .as("%s", jar)
-                    .isEmpty();
-        }
+    void shouldRunTheDemo() throws Exception {
+        assertThat(run("hereabouts demo --for 3s")).contains("all invariants hold");
     }
 
     @Test
-    void shouldRunABenchmarkOfJmh() throws Exception {
-        assertThat(run("hereabouts --help")).containsPattern("\n +perf ");
-        assertThat(
-                        run(
-                                "hereabouts perf route index --pairs 1000 --fan-outs 10 --filter-sizes 100 --rounds 1 --heap 256"))
-                .contains("FilterIndex");
+    void shouldShipNoLibraryOfTestsOrBenchmarks() throws Exception {
+        assertThat(jars().map(jar -> jar.getFileName().toString()))
+                .contains("hereabouts-cli-" + VERSION + ".jar")
+                .noneMatch(Pattern.compile("test|perf|junit|assertj|awaitility|jmh|xchart|commons-math")
+                        .asPredicate());
+        assertThat(run("hereabouts perf smoke 2>&1 || echo exit code $?"))
+                .contains("perf needs a checkout", "exit code 2");
+    }
+
+    @Test
+    void shouldShipRocksDbOnlyForTheSupportedPlatforms() throws IOException {
+        List<Path> rocksDb = jars().filter(jar -> jar.getFileName().toString().startsWith("rocksdbjni-"))
+                .toList();
+
+        assertThat(rocksDb).hasSize(1);
+        assertThat(entries(rocksDb.get(0)))
+                .filteredOn(name -> name.startsWith("librocksdbjni-"))
+                .containsExactlyInAnyOrder(
+                        "librocksdbjni-linux64.so",
+                        "librocksdbjni-linux64-musl.so",
+                        "librocksdbjni-linux-aarch64.so",
+                        "librocksdbjni-linux-aarch64-musl.so",
+                        "librocksdbjni-osx-x86_64.jnilib",
+                        "librocksdbjni-osx-arm64.jnilib");
     }
 
     @Test
@@ -84,7 +92,6 @@ class ReleaseIT {
     void shouldCompleteCommandsAndOptions() throws Exception {
         assertThat(completions("wo")).containsExactly("world");
         assertThat(completions("sub --neighborhood")).contains("--neighborhood-id");
-        assertThat(completions("perf ch")).containsExactly("chaos");
         assertThat(completions("world import --he")).contains("--help");
     }
 
