@@ -55,7 +55,6 @@ public record RouterConfig(
         }
     }
 
-    /** Returns the default configuration for a Kafka cluster and its topics. */
     public static RouterConfig defaults(KafkaConnection kafka, TopicCatalogue topics) {
         return builder(kafka, topics).build();
     }

@@ -17,7 +17,6 @@ public final class StreamsSettings {
 
     private StreamsSettings() {}
 
-    /** Returns the Kafka Streams properties for a router with the given configuration. */
     public static Properties of(RouterConfig config) {
         Map<String, Object> s = config.kafka().common();
         s.put(StreamsConfig.APPLICATION_ID_CONFIG, config.group());

@@ -21,7 +21,6 @@ final class ImportProgressBar implements WorldImport.Progress, AutoCloseable {
     private long printed;
     private boolean printedDuplicate;
 
-    /** Creates a bar that prints only the first few problems. */
     static ImportProgressBar showingFirstProblems(PrintWriter err) {
         return new ImportProgressBar(err, FIRST_PROBLEMS);
     }

@@ -24,7 +24,6 @@ public record ChangeSetHeader(long version, int records) {
 
     private static final String NAME = "change-set";
 
-    /** Adds this header to the headers of a record. */
     public void addTo(Headers headers) {
         headers.add(
                 NAME,

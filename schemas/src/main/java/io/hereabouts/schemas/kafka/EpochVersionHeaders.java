@@ -18,7 +18,6 @@ public final class EpochVersionHeaders {
     /** The name of the header that carries the ownership epoch. */
     public static final String EPOCH = "epoch";
 
-    /** The name of the header that carries the version. */
     public static final String VERSION = "version";
 
     private EpochVersionHeaders() {}

@@ -17,7 +17,6 @@ import org.apache.kafka.common.header.Headers;
  */
 public record RerouteHeader(Interest origin, int hops) {
 
-    /** The name of the header. */
     public static final String HEADER = "rerouted";
 
     /** The maximum number of times that a publication is rerouted. */
@@ -29,7 +28,6 @@ public record RerouteHeader(Interest origin, int hops) {
         }
     }
 
-    /** Returns whether the headers mark a record as rerouted. */
     public static boolean isIn(Headers headers) {
         return headers.lastHeader(HEADER) != null;
     }

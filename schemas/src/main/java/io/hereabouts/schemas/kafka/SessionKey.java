@@ -27,7 +27,6 @@ public record SessionKey(String client, String claim, String part) {
     public static final String TRACKS_PREFIX = "tracks:";
     private static final String UPLOAD_PREFIX = "upload:";
 
-    /** Returns the key of an edge's checkpoint. */
     public static SessionKey checkpoint(String edge) {
         return new SessionKey("", edge, "checkpoint");
     }

@@ -22,7 +22,6 @@ public record SourcePosition(int generation, int partition, long offset) {
     private static final String PARTITION = "partition";
     private static final String OFFSET = "offset";
 
-    /** Encodes this position as record headers. */
     public List<Header> headers() {
         return List.of(header(GENERATION, generation), header(PARTITION, partition), header(OFFSET, offset));
     }

@@ -33,7 +33,6 @@ public record TopicCatalogue(
     /** The bytes of a record batch that are reserved for the key and the headers of a delivery, and for Kafka. */
     private static final int DELIVERY_OVERHEAD_BYTES = 4_096;
 
-    /** The maximum size of a delivery in bytes. */
     public static final int MAX_DELIVERY_BYTES = MAX_DELIVERY_BATCH_BYTES - DELIVERY_OVERHEAD_BYTES;
 
     /**
@@ -327,7 +326,6 @@ public record TopicCatalogue(
                         "67108864"));
     }
 
-    /** Returns the specification of the Kafka topic {@code generations}. */
     public TopicSpec generationsTopic() {
         return new TopicSpec(generations(), 1, compact(Map.of()));
     }
@@ -359,7 +357,6 @@ public record TopicCatalogue(
         return retention.multipliedBy(DELIVERY_RETENTION_FACTOR);
     }
 
-    /** Returns the specification of the Kafka topic for an edge's deliveries. */
     public TopicSpec deliveriesOf(EdgeId edge) {
         return new TopicSpec(
                 deliveries(edge),

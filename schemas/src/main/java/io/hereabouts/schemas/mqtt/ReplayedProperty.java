@@ -23,7 +23,6 @@ public final class ReplayedProperty {
         return value.equals(TRUE) || value.equals("false");
     }
 
-    /** Returns whether a publication is marked as replayed. */
     public static boolean isIn(Publication publication, UserPropertyNames names) {
         for (UserProperty property : publication.getUserProperties()) {
             if (property.getName().equals(names.replayed())) {

@@ -20,7 +20,6 @@ public final class UplinkProtocol {
 
     private UplinkProtocol() {}
 
-    /** Returns whether this is the client id of a field edge. */
     public static boolean isFieldEdge(String client) {
         return client.startsWith(CLIENT_PREFIX);
     }
