@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.runtime.mqtt.UserProperties;
 import io.hereabouts.schemas.avro.DetectedEvent;
 import io.hereabouts.schemas.avro.Envelope;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -74,9 +75,7 @@ public final class Envelopes {
      * session has lost. Returns 0 if the property is absent.
      */
     public static long messagesLost(Mqtt5Publish publish, UserPropertyNames names) {
-        return publish.getUserProperties().asList().stream()
-                .filter(property -> property.getName().toString().equals(names.messagesLost()))
-                .map(property -> property.getValue().toString())
+        return UserProperties.values(publish.getUserProperties(), names.messagesLost()).stream()
                 // The value may not be a number, because a broker other than Hereabouts forwards a publisher's
                 // properties.
                 .filter(value -> value.matches("\\d{1,18}"))

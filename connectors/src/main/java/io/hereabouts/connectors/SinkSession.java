@@ -23,6 +23,7 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.runtime.mqtt.MqttFailures;
+import io.hereabouts.runtime.mqtt.UserProperties;
 import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -129,8 +130,8 @@ final class SinkSession implements AutoCloseable {
     private static Mqtt5Subscribe subscribePacket(String id, Mqtt5Subscribe given, UserPropertyNames names) {
         Mqtt5UserProperties properties = given.getUserProperties();
         if (!properties.asList().isEmpty() && nameOf(given, names).findAny().isEmpty()) {
-            boolean hasNeighborhood = properties.asList().stream()
-                    .anyMatch(property -> property.getName().toString().equals(names.neighborhood()));
+            boolean hasNeighborhood =
+                    UserProperties.first(properties, names.neighborhood()).isPresent();
             properties = properties
                     .extend()
                     .add(hasNeighborhood ? names.neighborhoodId() : names.geofenceId(), id)

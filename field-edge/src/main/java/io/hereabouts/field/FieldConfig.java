@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.mqtt.MqttClientSslConfig;
 import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuth;
-import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuthBuilder;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.field.group.GroupConfig;
 import io.hereabouts.field.overlay.transport.GroupKeys;
@@ -14,6 +13,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.mqtt.MqttCredentials;
 import io.hereabouts.runtime.ops.Urls;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.PemFiles;
@@ -155,15 +155,9 @@ public record FieldConfig(
                 .build();
         byte[] password = Settings.password("field.password", field.password(), field.passwordFile())
                 .getBytes(UTF_8);
-        Optional<Mqtt5SimpleAuthBuilder.Complete> named = field.username().map(Mqtt5SimpleAuth.builder()::username);
-        return new UplinkConfig(
-                addresses,
-                tls,
-                password.length == 0
-                        ? named.map(Mqtt5SimpleAuthBuilder.Complete::build)
-                        : Optional.of((named.isPresent() ? named.get() : Mqtt5SimpleAuth.builder())
-                                .password(password)
-                                .build()));
+        Mqtt5SimpleAuth credentials =
+                MqttCredentials.of(field.username().orElse(null), password.length == 0 ? null : password);
+        return new UplinkConfig(addresses, tls, Optional.ofNullable(credentials));
     }
 
     private static URI address(String text) {

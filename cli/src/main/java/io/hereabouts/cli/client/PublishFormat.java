@@ -1,12 +1,10 @@
 package io.hereabouts.cli.client;
 
-import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.runtime.mqtt.UserProperties;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The text form in which {@code sub} prints a received message. */
 final class PublishFormat {
@@ -19,32 +17,20 @@ final class PublishFormat {
      */
     static String text(Mqtt5Publish publish, boolean verbose, UserPropertyNames names) {
         String payload = new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
-        List<String> events =
-                values(publish.getUserProperties(), names.detect()).toList();
+        List<String> events = UserProperties.values(publish.getUserProperties(), names.detect());
         if (!verbose && events.isEmpty()) {
             return payload;
         }
-        String entity = property(publish.getUserProperties(), names.entity())
+        String entity = UserProperties.first(publish.getUserProperties(), names.entity())
                 .map(id -> " [" + id + "]")
                 .orElse("");
         if (events.isEmpty()) {
             return publish.getTopic() + entity + " " + payload;
         }
-        String time = property(publish.getUserProperties(), names.eventTime())
+        String time = UserProperties.first(publish.getUserProperties(), names.eventTime())
                 .map(at -> " at " + at)
                 .orElse("");
         return String.join(", ", events) + time + ": " + publish.getTopic() + entity
                 + (payload.isEmpty() ? "" : " " + payload);
-    }
-
-    /** Returns the value of the first user property with this name. */
-    static Optional<String> property(Mqtt5UserProperties properties, String name) {
-        return values(properties, name).findFirst();
-    }
-
-    private static Stream<String> values(Mqtt5UserProperties properties, String name) {
-        return properties.asList().stream()
-                .filter(property -> property.getName().toString().equals(name))
-                .map(property -> property.getValue().toString());
     }
 }

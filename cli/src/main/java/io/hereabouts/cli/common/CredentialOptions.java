@@ -2,6 +2,7 @@ package io.hereabouts.cli.common;
 
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.runtime.mqtt.MqttCredentials;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,15 +38,7 @@ public final class CredentialOptions {
     }
 
     Mqtt5ClientBuilder applyTo(Mqtt5ClientBuilder client) {
-        if (username == null && password == null) {
-            return client;
-        }
-        if (password == null) {
-            return client.simpleAuth().username(String.valueOf(username)).applySimpleAuth();
-        }
-        var auth = client.simpleAuth().password(password.getBytes(StandardCharsets.UTF_8));
-        return username == null
-                ? auth.applySimpleAuth()
-                : auth.username(username).applySimpleAuth();
+        return client.simpleAuth(
+                MqttCredentials.of(username, password == null ? null : password.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -16,6 +16,7 @@ import io.hereabouts.edgeapi.security.Credentials;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
+import io.hereabouts.runtime.mqtt.MqttCredentials;
 import io.hereabouts.runtime.mqtt.MqttFailures;
 import java.net.URI;
 import java.time.Duration;
@@ -75,12 +76,7 @@ final class EdgeConnection implements AutoCloseable {
         Credentials credentials = HttpAuthenticator.credentials(request.authorization());
         Mqtt5SimpleAuth auth = Request.parsed("Authorization", () -> credentials
                         .password()
-                        .map(Mqtt5SimpleAuth.builder()::password)
-                        .map(builder -> credentials
-                                .user()
-                                .map(builder::username)
-                                .orElse(builder)
-                                .build()))
+                        .map(password -> MqttCredentials.of(credentials.user().orElse(null), password)))
                 .orElse(null);
         connected =
                 client.connectWith().simpleAuth(auth).userProperties(properties).send();

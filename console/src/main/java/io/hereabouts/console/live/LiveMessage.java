@@ -6,6 +6,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.http.AnswerBudget;
+import io.hereabouts.runtime.mqtt.UserProperties;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -89,9 +90,7 @@ record LiveMessage(
 
     /** Returns the values of all user properties with this name. */
     static Stream<String> values(Mqtt5Publish publish, String name) {
-        return publish.getUserProperties().asList().stream()
-                .filter(each -> each.getName().toString().equals(name))
-                .map(each -> each.getValue().toString());
+        return UserProperties.values(publish.getUserProperties(), name).stream();
     }
 
     /**
