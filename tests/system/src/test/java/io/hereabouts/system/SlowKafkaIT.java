@@ -128,7 +128,7 @@ class SlowKafkaIT {
         try (KafkaProducer<byte[], byte[]> edge = new KafkaProducer<>(cluster.kafka.producer("gone"))) {
             edge.send(new ProducerRecord<>(
                             cluster.topics.interests(),
-                            Partitions.partitionOf(interest.neighborhood(), cluster.topics.partitions()),
+                            Partitions.partitionOf(interest.neighborhood(), 12),
                             Keys.interest(interest),
                             Framing.encode(new InterestRequest("", 1L))))
                     .get();
