@@ -280,8 +280,7 @@ function attributes() {
         if (!key) throw new Error(`Give the property with the value "${value}" a name.`);
         if (!value) throw new Error(`Give the property ${key} a value, or remove it.`);
         if (key === 'categories') throw new Error('A property cannot be called categories.');
-        if (entries.findIndex(([other]) => other === key) < index)
-            throw new Error(`The property ${key} occurs twice.`);
+        if (entries.findIndex(([other]) => other === key) < index) throw new Error(`The property ${key} occurs twice.`);
     });
     if (!chosenCategories().length) throw new Error('Add a category, such as zone or site/depot.');
     return { categories: chosenCategories(), properties: Object.fromEntries(entries) };
