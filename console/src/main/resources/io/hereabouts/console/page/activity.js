@@ -3,12 +3,17 @@
 
 import { get, session } from './api.js';
 import { chart, drawChart } from './chart.js';
-import { h, number, patch } from './dom.js';
+import { h, patch } from './dom.js';
 import { eventRow } from './events.js';
 import { readingsOf, record } from './readings.js';
 import { state } from './state.js';
-import { things } from './things.js';
+import { thingsInView } from './things.js';
 import { age, clock, moment } from './time.js';
+import { messageOf, number, required } from './values.js';
+
+/** @import { Entity, StateFeature, TrackerEvent } from '#api' */
+/** @import { Child } from '#elements' */
+/** @import { Reading } from './readings.js' */
 
 const MAX_INSIDE = 50;
 const MAX_EVENTS = 5;
@@ -16,6 +21,8 @@ const MAX_EVENTS = 5;
 /**
  * Fetches the latest state of an entity, or returns null if there is none. It uses a prefix search, because a request
  * by id could return 404, which browsers log as an error.
+ *
+ * @param {string} id
  */
 export async function stateOf(id) {
     if (!session.permissions.readState) return null;
@@ -29,6 +36,8 @@ export async function stateOf(id) {
  * Fetches the entities inside a site: those that the tracker has seen enter, and those whose position is in the site's
  * area. Both queries are needed, because the tracker only follows sites in a geofence collection, and only vehicles
  * that have published since the site was created.
+ *
+ * @param {Entity} site
  */
 async function occupantsOf({ id, geometry }) {
     const queries = [{ inside: id }, ...(geometry?.type.endsWith('Polygon') ? [{ within: `ENTITY (${id})` }] : [])];
@@ -37,19 +46,29 @@ async function occupantsOf({ id, geometry }) {
     return { features: [...byId.values()], next: answers.some(({ next }) => next) };
 }
 
+/**
+ * @param {StateFeature | null} latest
+ * @param {TrackerEvent[]} events
+ * @param {(id: string) => unknown} open
+ */
 function status(latest, events, open) {
     if (!latest) return [];
+    /** @param {string} id */
     const nameOf = (id) => events.find(({ geofence }) => geofence === id)?.geofenceName ?? id;
     const { lastHeard, fixTime, accuracy, silent, geofences } = latest.properties;
+    /**
+     * @param {string} name
+     * @param {...Child} value
+     */
     const line = (name, ...value) => [h('dt', name), h('dd', value)];
     return [
         silent.length > 0 && h('p.error', `Silent for ${age(lastHeard)}, by the rule ${silent.join(', ')}.`),
         h(
             'dl.pairs',
             line('Last heard', moment(lastHeard)),
-            fixTime && line('Last fix', moment(fixTime), accuracy && `, ±${number(accuracy)} m`),
+            fixTime && line('Last fix', moment(fixTime), accuracy != null && `, ±${number(accuracy)} m`),
             geofences
-                .slice(0, MAX_INSIDE)
+                ?.slice(0, MAX_INSIDE)
                 .map(({ geofence, since }) =>
                     line(
                         'Inside',
@@ -61,12 +80,19 @@ function status(latest, events, open) {
     ];
 }
 
+/**
+ * @param {Entity | null} site
+ * @param {{features: StateFeature[], next: boolean} | null} answer
+ * @param {(id: string) => unknown} open
+ */
 function occupants(site, answer, open) {
-    const inside = answer?.features.filter(({ id }) => id !== site.id) ?? [];
+    if (!site || !answer) return null;
+    const inside = answer.features.filter(({ id }) => id !== site.id);
     if (!inside.length)
-        return answer && site.geometry?.type.endsWith('Polygon') && h('p.hint', 'No vehicle or sensor is inside.');
+        return site.geometry?.type.endsWith('Polygon') && h('p.hint', 'No vehicle or sensor is inside.');
+    /** @param {StateFeature} occupant */
     const row = ({ id, properties }) => {
-        const since = properties.geofences.find(({ geofence }) => geofence === site.id)?.since;
+        const since = properties.geofences?.find(({ geofence }) => geofence === site.id)?.since;
         return h('button.item', { onclick: () => open(id) }, id, since && h('span.hint', `since ${moment(since)}`));
     };
     return [h('h3', `Inside: ${inside.length}${answer.next ? ' and more' : ''}`), h('div.list', inside.map(row))];
@@ -75,6 +101,8 @@ function occupants(site, answer, open) {
 /**
  * Returns the field to chart until the user chooses one: the field selected in "Color by", or else the first field
  * whose value has changed, or else the first that is not an id.
+ *
+ * @param {Map<string, Reading>} readings
  */
 function firstChoice(readings) {
     const all = [...readings].flatMap(([topic, { numbers, samples }]) =>
@@ -94,17 +122,25 @@ function firstChoice(readings) {
  * Creates the updating part of an entity's card, and returns `{element, refresh}`. `refresh` queries the server,
  * updates the element, and returns the entity's latest state, if any.
  *
- * @param site the entity's Feature in the world model, or null
- * @param open a function that opens the card of another entity id
+ * @param {string} id
+ * @param {Entity | null} site the entity's Feature in the world model, or null
+ * @param {(id: string) => unknown} open a function that opens the card of another entity id
  */
 export function activity(id, site, open) {
     const [top, topics, caption, bottom] = [h('div.stack'), h('div.stack'), h('p.hint'), h('div.stack')];
     const figure = h('div', { hidden: true }, caption, chart);
+    /** @type {{topic: string, field: string} | undefined} */
     let chosen;
 
     function renderReadings() {
         const readings = readingsOf(id);
-        const charted = readings.get(chosen?.topic)?.numbers.has(chosen.field) ? chosen : firstChoice(readings);
+        const charted =
+            chosen && readings.get(chosen.topic)?.numbers.has(chosen.field) ? chosen : firstChoice(readings);
+        /**
+         * @param {string} topic
+         * @param {string} field
+         * @param {boolean} isNumber
+         */
         const name = (topic, field, isNumber) => {
             const onclick = () => {
                 chosen = { topic, field };
@@ -113,8 +149,9 @@ export function activity(id, site, open) {
             const ariaCurrent = topic === charted?.topic && field === charted.field;
             return isNumber ? h('button.link', { onclick, ariaCurrent, title: `Chart ${field}` }, field) : field;
         };
+        /** @param {string} topic */
         const section = (topic) => {
-            const { time, fields, numbers } = readings.get(topic);
+            const { time, fields, numbers } = required(readings.get(topic));
             return h(
                 'section.reading',
                 h('div', h('h3', topic), h('time.hint', moment(time))),
@@ -130,7 +167,7 @@ export function activity(id, site, open) {
         patch(topics, [...readings.keys()].sort().map(section));
         figure.hidden = !charted;
         if (!charted || !element.contains(chart)) return;
-        const { samples } = readings.get(charted.topic);
+        const { samples } = required(readings.get(charted.topic));
         chart.hidden = samples.length < 2;
         patch(
             caption,
@@ -149,26 +186,25 @@ export function activity(id, site, open) {
                 mayRead && site ? occupantsOf(site) : null,
                 mayRead ? get('events', { entity: id, limit: MAX_EVENTS }) : null,
             ]);
+            const events = recent?.events ?? [];
+            /** @param {TrackerEvent} event */
             const other = ({ entity, geofence }) => (entity === id ? (geofence ?? id) : entity);
-            const isUnknown = !site && !latest && readingsOf(id).size === 0 && !things[state.view]?.has(id);
-            patch(
-                top,
-                isUnknown ? h('p.hint', 'Nothing is known about this entity.') : status(latest, recent?.events, open),
-            );
+            const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
+            patch(top, isUnknown ? h('p.hint', 'Nothing is known about this entity.') : status(latest, events, open));
             patch(
                 bottom,
                 occupants(site, inside, open),
-                recent?.events.length > 0 && [
+                events.length > 0 && [
                     h('h3', 'Recent events'),
                     h(
                         'div.list',
-                        recent.events.map((event) => eventRow(event, () => open(other(event)))),
+                        events.map((event) => eventRow(event, () => open(other(event)))),
                     ),
                 ],
             );
             return latest;
         } catch (error) {
-            patch(top, h('p.warning', `This card is not up to date. ${error.message}`));
+            patch(top, h('p.warning', `This card is not up to date. ${messageOf(error)}`));
             return null;
         } finally {
             renderReadings();

@@ -1,17 +1,46 @@
 // The client for the console's HTTP API; see api/openapi.json.
 
-import { parseForeign } from './dom.js';
 import { synchronize } from './time.js';
+import { parseForeign, required } from './values.js';
+
+/** @import { Answer, Entity, LiveLine, Path, Problem, Query, RequestBody, Session } from '#api' */
 
 /**
  * The response of `api/session`: the user, the permissions and the edge's address. main.js fills it before the views
  * start.
  */
-export const session = {};
+export const session = /** @type {Session} */ ({});
+
+/** An error response of the API. */
+export class ApiError extends Error {
+    /**
+     * @param {number} status the HTTP status
+     * @param {Problem} problem
+     */
+    constructor(status, { error, path }) {
+        super(error);
+        this.status = status;
+        /** For an invalid descriptor, the JSON path of the invalid value. */
+        this.path = path;
+    }
+}
 
 /**
- * Sends a request to the API, and returns the response. On failure, it throws an Error with the server's message and
- * the HTTP `status`. For an invalid descriptor, the Error also has the JSON `path` of the invalid value.
+ * Returns the HTTP status of an error response, or undefined for any other failure.
+ *
+ * @param {unknown} error
+ */
+export const statusOf = (error) => (error instanceof ApiError ? error.status : undefined);
+
+/**
+ * Sends a request to the API, and returns the response. It throws an ApiError for an error response, and a plain
+ * Error if there is no response.
+ *
+ * @param {'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} method
+ * @param {string} path
+ * @param {unknown} [body]
+ * @param {AbortSignal | null} [signal]
+ * @param {Record<string, string>} [headers]
  */
 export async function request(method, path, body, signal, headers) {
     const json =
@@ -26,36 +55,99 @@ export async function request(method, path, body, signal, headers) {
     // The login has ended, or the console was restarted with a security file. Reloading shows the login form.
     if (response.status === 401 && (session.authenticated || session.secured === false)) location.reload();
     const problem = await response.json().catch(() => ({ error: `${response.status} ${response.statusText}` }));
-    throw Object.assign(new Error(problem.error), { path: problem.path, status: response.status });
+    throw new ApiError(response.status, problem);
 }
 
-export async function send(method, path, body, signal) {
-    const response = await request(method, path, body, signal);
-    return response.status === 204 ? null : parseForeign(await response.text());
+/** @param {Response} response */
+export const documentOf = async (response) => (response.status === 204 ? null : parseForeign(await response.text()));
+
+/**
+ * Encodes query parameters. An array repeats its parameter.
+ *
+ * @param {object} query
+ */
+export function queryString(query) {
+    const pairs = Object.entries(query).flatMap(([name, value]) => [value].flat().map((each) => [name, `${each}`]));
+    return String(new URLSearchParams(pairs));
 }
 
-export const get = (path, query, signal) =>
-    send('GET', query ? `${path}?${new URLSearchParams(query)}` : path, undefined, signal);
-export const post = (path, body, signal) => send('POST', path, body, signal);
+/**
+ * @template {Path<'get'>} P
+ * @param {P} path
+ * @param {Query<P> | null} [query]
+ * @param {AbortSignal} [signal]
+ */
+export async function get(path, query, signal) {
+    const response = await request('GET', query ? `${path}?${queryString(query)}` : path, undefined, signal);
+    return /** @type {Answer<'get', P>} */ (await documentOf(response));
+}
 
+/**
+ * @template {Path<'post'>} P
+ * @param {P} path
+ * @param {RequestBody<P>} body
+ * @param {AbortSignal} [signal]
+ */
+export async function post(path, body, signal) {
+    return /** @type {Answer<'post', P>} */ (await documentOf(await request('POST', path, body, signal)));
+}
+
+/**
+ * @param {string} id
+ * @returns {`entities/${string}`}
+ */
 export const entityPath = (id) => `entities/${encodeURIComponent(id)}`;
 
-/** Sends a POST request, and yields each line of the newline-delimited JSON response as a parsed object. */
-export async function* stream(path, body, signal) {
-    const reader = (await request('POST', path, body, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
+/**
+ * Fetches an entity of the world model.
+ *
+ * @param {string} id
+ * @param {AbortSignal} [signal]
+ */
+export const getEntity = async (id, signal) => /** @type {Entity} */ (await get(entityPath(id), null, signal));
+
+/**
+ * Starts a subscription, and yields each line of the newline-delimited JSON response as a parsed object.
+ *
+ * @param {RequestBody<'live'>} subscription
+ * @param {AbortSignal} signal
+ */
+export async function* liveLines(subscription, signal) {
+    const { body } = await request('POST', 'live', subscription, signal);
+    const reader = required(body).pipeThrough(new TextDecoderStream()).getReader();
     let rest = '';
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
         const lines = (rest + chunk.value).split('\n');
-        rest = lines.pop();
-        for (const line of lines) yield parseForeign(line);
+        rest = lines.pop() ?? '';
+        for (const line of lines) yield /** @type {LiveLine} */ (parseForeign(line));
     }
 }
 
 /**
+ * Waits for a request, and returns its result or its error, so that one failure does not hide the other results.
+ *
+ * @template T
+ * @param {Promise<T> | undefined} answer
+ * @returns {Promise<{value?: T, error?: Error}>}
+ */
+export const settled = (answer) =>
+    Promise.resolve(answer).then(
+        (value) => ({ value }),
+        (error) => ({ error }),
+    );
+
+/**
  * Returns a debounced function that runs `task(signal, ...values)` after `millis`. Each call aborts the signal of the
  * previous call. `failed` is called with the error of a task that was not aborted.
+ *
+ * @template {unknown[]} Values
+ * @param {number} millis
+ * @param {(signal: AbortSignal, ...values: Values) => Promise<unknown>} task
+ * @param {(error: Error) => unknown} failed
+ * @returns {(...values: Values) => void}
  */
 export function latest(millis, task, failed) {
+    /** @type {AbortController | undefined} */
     let controller;
     return (...values) => {
         controller?.abort();
@@ -70,8 +162,12 @@ export function latest(millis, task, failed) {
 /**
  * Runs the task now, and then every `millis` while the page is visible. After a slow run, the pause is twice as long as
  * that run, so that the page cannot keep the server busy. Returns a function that runs the task as soon as possible.
+ *
+ * @param {number} millis
+ * @param {() => unknown} task
  */
 export function poll(millis, task) {
+    /** @type {number | undefined} */
     let timer;
     let isRunning = false;
     let isWanted = false;

@@ -1,15 +1,38 @@
 // The Build view: a form that edits the subscription in the page's state, and a map preview of the entities it selects.
 
-import { entityPath, get, latest, post, session } from './api.js';
+import { ApiError, getEntity, latest, post, session, settled } from './api.js';
 import { suggestCategories } from './categories.js';
 import { choose } from './choices.js';
-import { $, closer, count, fill, h, number } from './dom.js';
-import { mark, nearest } from './editor.js';
-import { draw, entitiesAt, fit, geoJson, map, overlay, use } from './map.js';
+import { $, closer, fill, findAll, h } from './dom.js';
+import {
+    appendStage,
+    firstOpenStage,
+    including,
+    isComplete,
+    isSpatial,
+    orAbsent,
+    removeStage,
+    removeUnusableConditions,
+    selectedStages,
+    setEvents,
+    stagesOf,
+} from './draft.js';
+import { mark } from './editor.js';
+import { isPaste, nearest } from './jsontext.js';
+import { drawCircle, drawShape, entitiesAt, fit, geoJson, map, overlay, use } from './map.js';
 import { picker, suggestEntities } from './picker.js';
+import { worldChanged } from './signals.js';
 import './snippets.js';
 import { state, subscription, update, userProperties, watch } from './state.js';
 import { stageColour } from './styles.js';
+import { count, number, required } from './values.js';
+
+/** @import { Answer, Entity, GeoJson, ResolvedStage } from '#api' */
+/** @import { EventOf, Properties } from '#elements' */
+/** @import { Feature } from 'ol' */
+/** @import { Extent } from 'ol/extent.js' */
+/** @import { Reference, Stage } from './draft.js' */
+/** @import { DrawnCircle } from './map.js' */
 
 const RELATIONS = 'intersects dwithin within coveredBy contains covers crosses overlaps touches equals disjoint'.split(
     ' ',
@@ -20,7 +43,7 @@ const showStages = overlay(1);
 const showGeofence = overlay(1);
 
 /** The subscription that the form shows. The controls modify this object, and then call `save` or `change`. */
-let draft;
+let draft = subscription();
 
 /** True from a paste into the JSON editor until the map has shown the result. */
 let isPasted = false;
@@ -28,53 +51,86 @@ let isPasted = false;
 /** Stores the draft in the page's state without rendering the form again, so that the user can continue typing. */
 const save = () => update({ json: JSON.stringify(draft) });
 
-/** Returns an event handler that applies the edit, stores the draft and renders the form again. */
-const change = (edit) => (value) => {
-    edit(value);
-    // A stage without references cannot have a spatial condition, so its condition is removed.
-    for (const stage of stages().filter((each) => !isSpatial(each))) stage.where = stage.match = undefined;
-    use(null);
-    save();
-    render();
-};
+/**
+ * Returns an event handler that applies the edit, stores the draft and renders the form again.
+ *
+ * @template {unknown[]} Values
+ * @param {(...values: Values) => unknown} edit
+ * @returns {(...values: Values) => void}
+ */
+const change =
+    (edit) =>
+    (...values) => {
+        edit(...values);
+        removeUnusableConditions(draft);
+        use(null);
+        save();
+        render();
+    };
 
-const stages = () => draft.neighborhood?.stages ?? [];
-const selected = () => draft.neighborhood.select ?? [...stages().keys()];
-const orAbsent = (list) => (list.length ? list : undefined);
-const including = (list = [], item, included) => [...list.filter((each) => each !== item), ...(included ? [item] : [])];
-const isSpatial = (stage) => Boolean(stage.references || stage.from);
-const isComplete = (stage) => (stage.moving ? isSpatial(stage) : stage.categories);
+const stages = () => stagesOf(draft);
 
+/** @param {string} path */
 const problem = (path) => h('p.error', { dataset: { path } });
+/**
+ * @param {string} text
+ * @param {() => unknown} remove
+ */
 const chip = (text, remove) => h('span.chip', text, closer(`Remove ${text}`, change(remove)));
+/**
+ * @param {string} label
+ * @param {boolean} checked
+ * @param {(checked: boolean) => unknown} edit
+ */
 const checkbox = (label, checked, edit) =>
     h('label.check', h('input', { type: 'checkbox', checked, onchange: change(() => edit(!checked)) }), label);
+/**
+ * @param {string} label
+ * @param {string} value
+ * @param {string[]} options
+ * @param {(value: string) => unknown} edit
+ */
 const select = (label, value, options, edit) =>
     h(
         'label',
         label,
         h(
             'select',
-            { ariaLabel: label, value, onchange: change(({ target }) => edit(target.value)) },
+            { ariaLabel: label, value, onchange: ({ currentTarget }) => change(edit)(currentTarget.value) },
             [...new Set([...options, value])].map((option) => h('option', option)),
         ),
     );
 
+/**
+ * @template {string} K
+ * @param {string} label
+ * @param {Partial<Record<K, unknown>>} owner
+ * @param {K} key
+ * @param {Properties<HTMLInputElement>} properties
+ */
 function input(label, owner, key, properties) {
-    const oninput = ({ target }) => {
+    /** @param {EventOf<HTMLInputElement, 'input'>} event */
+    const oninput = ({ currentTarget: target }) => {
         owner[key] = target.value === '' ? undefined : target.type === 'number' ? target.valueAsNumber : target.value;
         save();
     };
-    const value = typeof owner[key] === 'object' ? JSON.stringify(owner[key]) : (owner[key] ?? '');
+    const value = typeof owner[key] === 'object' ? JSON.stringify(owner[key]) : String(owner[key] ?? '');
     return h('label', label, h('input.code', { value, oninput, spellcheck: false, ...properties }));
 }
 
+/** @param {(id: string) => unknown} edit */
 function pick(edit) {
-    const click = ({ pixel }) => entitiesAt(pixel).then((entities) => choose(entities, change(edit)), report);
-    use({ hint: 'Click an entity on the map, or search for one.', click });
+    use({
+        hint: 'Click an entity on the map, or search for one.',
+        click: ({ pixel }) => entitiesAt(pixel).then((entities) => choose(entities, change(edit)), report),
+    });
 }
 
-/** Fits the map to an extent, unless the extent is empty or already completely in view. */
+/**
+ * Fits the map to an extent, unless the extent is empty or already completely in view.
+ *
+ * @param {Extent} extent
+ */
 function revealExtent(extent) {
     if (!ol.extent.isEmpty(extent) && !ol.extent.containsExtent(map.getView().calculateExtent(), extent)) fit(extent);
 }
@@ -82,45 +138,59 @@ function revealExtent(extent) {
 /**
  * Returns a search field for entities. Choosing an entity calls `edit` with its id, and moves the map to the entity
  * unless it is already in view.
+ *
+ * @param {string} ariaLabel
+ * @param {(id: string) => unknown} edit
  */
 function entitySearch(ariaLabel, edit) {
+    /** @param {Entity} entity */
     const reveal = ({ geometry }) => geometry && revealExtent(geoJson.readGeometry(geometry).getExtent());
+    /** @param {string} id */
     const chosen = (id) => {
         change(edit)(id);
-        get(entityPath(id)).then(reveal, report);
+        getEntity(id).then(reveal, report);
     };
     const placeholder = 'Search for an entity…';
     return session.permissions.readWorld && picker({ ariaLabel, placeholder, suggest: suggestEntities, chosen });
 }
 
-const drawButton = (label, type, edit) => h('button', { onclick: () => draw(type, change(edit)) }, label);
+/** @param {(circle: DrawnCircle) => unknown} edit */
+const circleButton = (edit) => h('button', { onclick: () => drawCircle(change(edit)) }, 'Circle');
+
+/**
+ * @param {string} label
+ * @param {'LineString' | 'Polygon'} type
+ * @param {(shape: {wkt: string}) => unknown} edit
+ */
+const shapeButton = (label, type, edit) => h('button', { onclick: () => drawShape(type, change(edit)) }, label);
 
 function addStage() {
-    const index = stages().length;
-    const stage = index ? { from: [index - 1] } : {};
-    change(() => (draft.neighborhood = { stages: [...stages(), stage], select: index ? [index] : undefined }))();
-    if (!index) pick((id) => (stage.references = [id]));
+    change(() => appendStage(draft))();
+    const [first, second] = stages();
+    if (!second) pick((id) => (first.references = [id]));
 }
 
-function removeStage(index) {
-    const renumbered = (list) => orAbsent(including(list, index, false).map((each) => each - (each > index)));
-    stages().splice(index, 1);
-    stages().forEach((stage) => (stage.from = renumbered(stage.from)));
-    draft.neighborhood.select = renumbered(draft.neighborhood.select);
-    if (!stages().length) delete draft.neighborhood;
-}
-
+/**
+ * @param {Stage} stage
+ * @param {number} index
+ */
 function referenceControls(stage, index) {
+    /**
+     * @param {Reference} reference
+     * @param {boolean} [included]
+     */
     const refer = (reference, included = true) =>
         (stage.references = orAbsent(including(stage.references, reference, included)));
+    /** @param {DrawnCircle} circle */
     const around = ({ centre, metres }) => {
         refer({ wkt: `POINT (${centre.join(' ')})` });
         stage.where = { relation: 'dwithin', distance: metres };
     };
+    /** @param {Reference} reference */
     const nameOf = (reference) =>
         typeof reference === 'string'
             ? reference
-            : (reference.geometry?.type ?? reference.wkt.split('(')[0]).toLowerCase();
+            : (reference.geometry?.type ?? required(reference.wkt).split('(')[0]).toLowerCase();
     return [
         h(
             'div.chips',
@@ -138,14 +208,19 @@ function referenceControls(stage, index) {
         h(
             'div.chips',
             h('button', { onclick: () => pick(refer) }, 'Entity'),
-            drawButton('Circle', 'Circle', around),
-            drawButton('Line', 'LineString', refer),
-            drawButton('Polygon', 'Polygon', refer),
+            circleButton(around),
+            shapeButton('Line', 'LineString', refer),
+            shapeButton('Polygon', 'Polygon', refer),
         ),
     ];
 }
 
+/** @param {Stage} stage */
 function categoryControls(stage) {
+    /**
+     * @param {string} name
+     * @param {boolean} included
+     */
     const include = (name, included) => (stage.categories = orAbsent(including(stage.categories, name, included)));
     return [
         h(
@@ -162,6 +237,7 @@ function categoryControls(stage) {
     ];
 }
 
+/** @param {Stage} stage */
 function conditionControls(stage) {
     const { relation, distance } = stage.where ?? { relation: 'intersects' };
     return h(
@@ -173,11 +249,12 @@ function conditionControls(stage) {
             (next) => (stage.where = { relation: next, distance: next === 'dwithin' ? 100 : undefined }),
         ),
         (relation === 'dwithin' || distance != null) &&
-            input('Meters', stage.where, 'distance', { type: 'number', min: 0 }),
+            input('Meters', required(stage.where), 'distance', { type: 'number', min: '0' }),
         select('Match', stage.match ?? 'any', ['any', 'all', 'none'], (match) => (stage.match = match)),
     );
 }
 
+/** @param {Stage} stage */
 function nextStep(stage) {
     if (isSpatial(stage)) return !isComplete(stage) && 'Next, add a category.';
     return stage.moving
@@ -185,6 +262,10 @@ function nextStep(stage) {
         : 'Pick or draw a reference. Without one, the stage selects from its categories everywhere.';
 }
 
+/**
+ * @param {Stage} stage
+ * @param {number} index
+ */
 function stageCard(stage, index) {
     const hint = nextStep(stage);
     const path = `$.stages[${index}]`;
@@ -197,7 +278,7 @@ function stageCard(stage, index) {
             h('output.badge'),
             closer(
                 `Remove stage ${index}`,
-                change(() => removeStage(index)),
+                change(() => removeStage(draft, index)),
             ),
         ),
         categoryControls(stage),
@@ -214,19 +295,20 @@ function stageCard(stage, index) {
             stages().length > 1 &&
                 checkbox(
                     'Subscribe to it',
-                    selected().includes(index),
-                    (on) => (draft.neighborhood.select = including(selected(), index, on)),
+                    selectedStages(draft).includes(index),
+                    (on) => (required(draft.neighborhood).select = including(selectedStages(draft), index, on)),
                 ),
             (stage.moving || index === stages().length - 1) &&
                 checkbox('Moving entities', Boolean(stage.moving), (on) => {
                     stage.moving = on || undefined;
-                    draft.neighborhood.select = [index];
+                    required(draft.neighborhood).select = [index];
                 }),
         ),
     );
 }
 
 function geofenceControls() {
+    /** @param {string} id */
     const useEntity = (id) => (draft.geofence = `ENTITY (${id})`);
     const locate = () =>
         use({
@@ -240,12 +322,8 @@ function geofenceControls() {
         h(
             'div.chips',
             h('button', { onclick: () => pick(useEntity) }, 'Entity'),
-            drawButton(
-                'Circle',
-                'Circle',
-                ({ centre, metres }) => (draft.geofence = `CIRCLE (${centre.join(' ')}, ${metres})`),
-            ),
-            drawButton('Polygon', 'Polygon', ({ wkt }) => (draft.geofence = wkt)),
+            circleButton(({ centre, metres }) => (draft.geofence = `CIRCLE (${centre.join(' ')}, ${metres})`)),
+            shapeButton('Polygon', 'Polygon', ({ wkt }) => (draft.geofence = wkt)),
             h('button', { onclick: locate }, 'My place'),
             state.location !== '' && chip(state.location, () => update({ location: '' })),
         ),
@@ -261,26 +339,20 @@ function geofenceControls() {
 
 function eventControls() {
     const wanted = draft.detect?.split(/\s*,\s*/) ?? [];
-    const detect = (events) => {
-        draft.detect = events.join(',') || undefined;
-        draft.dwell = events.includes('dwell') ? (draft.dwell ?? 60) : undefined;
-        draft.hysteresis = draft.detect && draft.hysteresis;
-        // Events carry the name of their geofence, so the form supplies a readable default.
-        if (!draft['neighborhood-id']) draft['geofence-id'] = draft.detect && (draft['geofence-id'] ?? 'area');
-    };
+
     return [
         h('h2', 'Events'),
         h(
             'div.chips',
             EVENTS.map((event) =>
-                checkbox(event, wanted.includes(event), (on) => detect(including(wanted, event, on))),
+                checkbox(event, wanted.includes(event), (on) => setEvents(draft, including(wanted, event, on))),
             ),
         ),
         wanted.length > 0 &&
             h(
                 'div.row',
-                input('Hysteresis, meters', draft, 'hysteresis', { type: 'number', min: 0, placeholder: 20 }),
-                wanted.includes('dwell') && input('Dwell, seconds', draft, 'dwell', { type: 'number', min: 0 }),
+                input('Hysteresis, meters', draft, 'hysteresis', { type: 'number', min: '0', placeholder: '20' }),
+                wanted.includes('dwell') && input('Dwell, seconds', draft, 'dwell', { type: 'number', min: '0' }),
             ),
         ['$.detect', '$.dwell', '$.hysteresis'].map(problem),
     ];
@@ -314,25 +386,42 @@ function render() {
     evaluate();
 }
 
+/**
+ * Shows an error next to the control that it is about, and in the JSON editor. Without an error, it clears both.
+ *
+ * @param {Error | undefined} error
+ */
 function report(error) {
-    const path = error && (error.path ?? `$.${error.message.split(':')[0].replace(session.propertyPrefix, '')}`);
-    const slots = [...$('form').querySelectorAll('[data-path]')];
-    const place =
-        error &&
-        nearest(
-            path,
-            slots.map((slot) => slot.dataset.path),
-        );
-    slots.forEach((slot) => fill(slot, slot.dataset.path === place && error.message.replace(`${path}: `, '')));
-    mark(error && { message: error.message, path });
+    const slots = findAll($('form'), '[data-path]');
+    slots.forEach((slot) => fill(slot));
+    if (!error) return mark(null);
+    // The message about an invalid user property begins with the name of that property.
+    const property = error.message.split(':')[0].replace(session.propertyPrefix, '');
+    const path = (error instanceof ApiError && error.path) || `$.${property}`;
+    const paths = slots.map((slot) => required(slot.dataset.path));
+    const slot = slots[paths.indexOf(nearest(path, paths))];
+    if (slot) fill(slot, error.message.replace(`${path}: `, ''));
+    mark({ message: error.message, path });
 }
 
+/**
+ * @param {GeoJson} geometry
+ * @param {{colour?: string, dashed?: boolean, pale?: boolean}} look
+ */
 const feature = (geometry, look) => new ol.Feature({ geometry: geoJson.readGeometry(geometry), ...look });
 
+/**
+ * @param {ResolvedStage} stage
+ * @param {number} index
+ */
 function featuresOf({ references, features, selected }, index) {
     const colour = stageColour(index);
-    const metres = stages()[index]?.where?.distance;
+    const metres = stages()[index]?.where?.distance ?? 0;
     // A reference point with a distance is drawn as a circle with that radius.
+    /**
+     * @param {GeoJson} geometry
+     * @returns {GeoJson}
+     */
     const reach = (geometry) =>
         metres > 0 && geometry.type === 'Point'
             ? {
@@ -340,20 +429,26 @@ function featuresOf({ references, features, selected }, index) {
                   coordinates: ol.geom.Polygon.circular(geometry.coordinates, metres, 96).getCoordinates(),
               }
             : geometry;
-    const geometries = (of) => of.map((each) => each.geometry).filter(Boolean);
+    /** @param {ResolvedStage['features']} of */
+    const geometries = (of) => of.flatMap((each) => each.geometry ?? []);
     return [
         ...geometries(references).map((each) => feature(reach(each), { colour, dashed: true })),
         ...geometries(features).map((each) => feature(each, { colour, pale: !selected })),
     ];
 }
 
-/** Brings the selected entities into view. If no entity is selected, brings all drawn features into view. */
+/**
+ * Brings the selected entities into view. If no entity is selected, brings all drawn features into view.
+ *
+ * @param {Feature[]} drawn
+ */
 function revealResult(drawn) {
     const result = drawn.filter((each) => !each.get('pale') && !each.get('dashed'));
-    const extents = (result.length ? result : drawn).map((each) => each.getGeometry().getExtent());
+    const extents = (result.length ? result : drawn).map((each) => required(each.getGeometry()).getExtent());
     revealExtent(extents.reduce((all, each) => ol.extent.extend(all, each), ol.extent.createEmpty()));
 }
 
+/** @param {Partial<Answer<'post', 'resolve'>>} resolution */
 function showResolution({ stages: resolved = [], warnings = [] }) {
     $('form')
         .querySelectorAll('output')
@@ -370,7 +465,8 @@ function showResolution({ stages: resolved = [], warnings = [] }) {
                           ]),
             );
         });
-    $('warnings')?.replaceChildren(...warnings.map((warning) => `${warning} `));
+    // The form has no place for warnings while it cannot show the JSON.
+    document.getElementById('warnings')?.replaceChildren(...warnings.map((warning) => `${warning} `));
 }
 
 /**
@@ -380,17 +476,13 @@ function showResolution({ stages: resolved = [], warnings = [] }) {
 const evaluate = latest(
     200,
     async (signal) => {
-        const isOpen = (stage) =>
-            stage &&
-            !isComplete(stage) &&
-            Object.keys(stage).every((key) => /^(references|from|categories|filter|where|match|moving)$/.test(key));
-        const open = Array.isArray(stages()) ? stages().findIndex(isOpen) : -1;
+        const open = firstOpenStage(draft);
         const descriptor = open < 0 ? draft.neighborhood : open > 0 && { stages: stages().slice(0, open) };
         const properties = open < 0 ? userProperties() : { geofence: userProperties().geofence };
         $('watch').disabled = open >= 0;
-        const [resolution, constraint] = await Promise.allSettled([
-            descriptor && session.permissions.readWorld ? post('resolve', descriptor, signal) : {},
-            post('constraint', { properties, location: state.location || null }, signal),
+        const [resolution, constraint] = await Promise.all([
+            settled(descriptor && session.permissions.readWorld ? post('resolve', descriptor, signal) : undefined),
+            settled(post('constraint', { properties, location: state.location || null }, signal)),
         ]);
         signal.throwIfAborted();
         const ofStages = resolution.value?.stages?.flatMap(featuresOf) ?? [];
@@ -400,22 +492,21 @@ const evaluate = latest(
         showResolution(resolution.value ?? {});
         if (isPasted) revealResult([...ofStages, ...ofGeofence]);
         isPasted = false;
-        report(resolution.reason ?? constraint.reason);
+        report(resolution.error ?? constraint.error);
     },
     report,
 );
 
+render();
 watch(['json', 'location'], () => {
     if (state.json === JSON.stringify(draft)) return evaluate();
     draft = subscription();
     if (state.view === 'build') use(null);
     render();
 });
-map.on('world', () => evaluate());
-$('json').addEventListener('input', ({ inputType = '', data }) => {
-    // Some on-screen keyboards report a paste as typing, but with the whole text in one event.
-    const isBulk = inputType.startsWith('insertFrom') || (inputType === 'insertText' && data?.length > 1);
-    isPasted = isBulk && $('json').ariaInvalid === 'false';
+worldChanged.listen(() => evaluate());
+$('json').addEventListener('input', (event) => {
+    isPasted = event instanceof InputEvent && isPaste(event) && $('json').ariaInvalid === 'false';
     evaluate();
 });
 $('watch').onclick = () => update({ view: 'live', live: '1' });

@@ -1,21 +1,41 @@
 // The categories of the world model, and the user's choice of which categories the map hides.
 
-import { number } from './dom.js';
 import { state, update } from './state.js';
+import { number } from './values.js';
+
+/** @import { Answer } from '#api' */
 
 const MAX_SUGGESTIONS = 100;
 
-/** The number of entities in each category. A parent category includes the entities of its subcategories. */
+/**
+ * The number of entities in each category. A parent category includes the entities of its subcategories.
+ *
+ * @type {Map<string, number>}
+ */
 export const categories = new Map();
 
+/**
+ * @param {string} name
+ * @param {string} parent
+ */
 export const isWithin = (name, parent) => name === parent || name.startsWith(`${parent}/`);
+/** @param {string} name */
 const parentOf = (name) => name.slice(0, Math.max(0, name.lastIndexOf('/')));
 
-/** The sorted subcategories of each category. The top-level categories are stored under the empty string. */
+/**
+ * The sorted subcategories of each category. The top-level categories are stored under the empty string.
+ *
+ * @type {Map<string, string[]>}
+ */
 const children = new Map();
+/** @param {string} parent */
 export const childrenOf = (parent) => children.get(parent) ?? [];
 
-/** Replaces the categories with the counts `[{name, count}]` from `api/world`. */
+/**
+ * Replaces the categories with the counts from `api/world`.
+ *
+ * @param {Answer<'get', 'world'>['categories']} counts
+ */
 export function setCategories(counts) {
     categories.clear();
     for (const category of counts) {
@@ -25,17 +45,20 @@ export function setCategories(counts) {
     children.clear();
     for (const name of [...categories.keys()].sort()) {
         if (!children.has(parentOf(name))) children.set(parentOf(name), []);
-        children.get(parentOf(name)).push(name);
+        childrenOf(parentOf(name)).push(name);
     }
 }
 
 /** Returns the categories that the user has hidden. Their subcategories are hidden too. */
 export const hidden = () => state.hide.split('\n').filter(Boolean);
 
-/** Returns the `hide` query parameters, which make the server omit the hidden categories. */
-export const hideParameters = () => hidden().map((name) => ['hide', name]);
-
-/** Returns the categories that together cover all of `parent` except its subcategory `name`. */
+/**
+ * Returns the categories that together cover all of `parent` except its subcategory `name`.
+ *
+ * @param {string} name
+ * @param {string} parent
+ * @returns {string[]}
+ */
 const without = (name, parent) =>
     isWithin(parent, name)
         ? []
@@ -43,16 +66,25 @@ const without = (name, parent) =>
           ? childrenOf(parent).flatMap((child) => without(name, child))
           : [parent];
 
+/**
+ * @param {string} name
+ * @param {boolean} visible
+ */
 export function show(name, visible) {
     update({ hide: [...hidden().flatMap((each) => without(name, each)), ...(visible ? [] : [name])].join('\n') });
 }
 
+/** @param {string} name */
 export function showOnly(name) {
     const others = childrenOf('').flatMap((each) => without(name, each));
     update({ hide: others.join('\n') });
 }
 
-/** Normalizes a text for searching: converts it to lower case, and removes diacritics. */
+/**
+ * Normalizes a text for searching: converts it to lower case, and removes diacritics.
+ *
+ * @param {string} text
+ */
 export const fold = (text) =>
     text
         .normalize('NFKD')
@@ -63,9 +95,12 @@ export const fold = (text) =>
 /**
  * Returns suggestions for a `picker`: the categories that contain every word of the text. They are sorted by the
  * quality of the match, and then by their number of entities.
+ *
+ * @param {string} text
  */
 export function suggestCategories(text) {
     const typed = fold(text);
+    /** @param {string} name */
     const rank = (name) =>
         [name === typed, name.split('/').includes(typed), `/${name}`.includes(`/${typed}`), true].indexOf(true);
     const matches = [...categories]

@@ -1,14 +1,22 @@
-// The form in the World view that creates, edits and deletes an entity. This module dispatches two events on the map:
-// `edit` when the form opens, and `saved` after a write. `saved` has the `entity`, except after a deletion.
+// The form in the World view that creates, edits and deletes an entity.
 
-import { entityPath, request, session } from './api.js';
-import { categories, fold, suggestCategories } from './categories.js';
-import { $, closer, count, fill, h, parseForeign } from './dom.js';
+import { documentOf, entityPath, request, session, statusOf } from './api.js';
+import { attributesOf, splitProperties, suggestedId } from './attributes.js';
+import { categories, suggestCategories } from './categories.js';
+import { $, closer, fill, focused, h } from './dom.js';
 import { fit, map } from './map.js';
 import { picker } from './picker.js';
 import { shape } from './shape.js';
+import { editStarted, worldWritten } from './signals.js';
 import { update } from './state.js';
+import { count, messageOf, required } from './values.js';
 
+/** @import { Entity } from '#api' */
+/** @import { Child } from '#elements' */
+/** @import { PropertyRow } from './attributes.js' */
+/** @import { ShapeType } from './shape.js' */
+
+/** @type {Record<string, ShapeType>} */
 const TYPES = { Polygon: 'Polygon', Circle: 'Circle', Line: 'LineString', Point: 'Point' };
 
 /** A geometry with more vertices is not shown as text, because a text area with megabytes of text is slow. */
@@ -17,10 +25,28 @@ const MAX_TEXT_VERTICES = 2_000;
 const form = $('entity');
 
 /**
- * The user's input in the form; null while the form is closed. For an existing entity, `stored` is its Feature and
- * `etag` its ETag.
+ * The user's input in the form, apart from the geometry and from what its text fields hold.
+ *
+ * @typedef {object} Input
+ * @property {string} nameKey the property that the Name field edits
+ * @property {PropertyRow[]} properties
+ * @property {string[]} categories
+ * @property {Entity} [stored] the entity as it was read; absent for a new entity
+ * @property {string} [etag] the ETag of `stored`
+ * @property {boolean} [isEdited]
+ * @property {boolean} [hasOwnId] whether the user has typed an id
+ * @property {string | null} [textError] why the text of the geometry is invalid
  */
-let draft = null;
+
+/**
+ * @param {Entity} [stored]
+ * @param {string} [etag]
+ * @returns {Input}
+ */
+const inputOf = (stored, etag) => ({ stored, etag, ...splitProperties(stored), categories: stored?.categories ?? [] });
+
+/** While the form is closed, this input is empty. */
+let draft = inputOf();
 
 /**
  * The category of the last created entity. It is the default for the next one, because users often draw several sites
@@ -28,16 +54,39 @@ let draft = null;
  */
 let lastCategory = '';
 
-const field = (name) => form.elements.namedItem(name);
+/** @param {string} name */
+const field = (name) => /** @type {HTMLInputElement} */ (form.elements.namedItem(name));
+/**
+ * @param {'button' | `button.${string}`} selector
+ * @param {string} label
+ * @param {() => unknown} onclick
+ */
 const button = (selector, label, onclick) => h(selector, { type: 'button', onclick }, label);
+/**
+ * @param {string} what
+ * @param {() => unknown} onclick
+ */
 const remover = (what, onclick) => Object.assign(closer(`Remove ${what}`, onclick), { type: 'button' });
-const isUnsaved = () => draft && (draft.isEdited || shape.isChanged());
+const isUnsaved = () => draft.isEdited || shape.isChanged();
 
 /** Returns the form's categories, including one that the user has typed but not yet confirmed with Enter. */
 const chosenCategories = () => [...new Set([...draft.categories, field('category').value.trim()])].filter(Boolean);
 
-/** Asks a question in a modal dialog. The promise resolves to true if the user presses the button labeled `action`. */
+/**
+ * Asks a question in a modal dialog. The promise resolves to true if the user presses the button labeled `action`.
+ *
+ * @param {string} question
+ * @param {string} consequence
+ * @param {string} action
+ * @returns {Promise<boolean>}
+ */
 function confirmed(question, consequence, action) {
+    /**
+     * @param {'button' | 'button.danger'} selector
+     * @param {string} label
+     * @param {string} value
+     * @returns {HTMLButtonElement}
+     */
     const choice = (selector, label, value) => button(selector, label, () => dialog.close(value));
     const dialog = h(
         'dialog.card.question',
@@ -62,30 +111,21 @@ function confirmed(question, consequence, action) {
 const mayClose = async () => !isUnsaved() || confirmed('Discard your changes?', 'They are not saved.', 'Discard');
 
 function close() {
-    draft = null;
+    draft = inputOf();
     shape.close();
     fill(form);
     $('map').focus({ preventScroll: true });
 }
 
+/** @param {...Child} content */
 function report(...content) {
     fill($('entity-error'), content);
     if (content.length) $('entity-error').scrollIntoView({ block: 'nearest' });
 }
 
-/**
- * Fills in a suggested id, such as `depot/north-yard` for "North Yard" in `site/depot`, unless the user has typed an
- * id.
- */
+/** Fills in a suggested id, unless the user has typed an id. */
 function suggestId() {
-    if (draft.stored || draft.hasOwnId) return;
-    const [category] = chosenCategories();
-    const slug = fold(field('name').value)
-        .normalize()
-        .match(/[\p{L}\p{M}\p{N}]+/gu)
-        ?.join('-');
-    const own = slug ?? (category && (categories.get(category) ?? 0) + 1);
-    field('id').value = [category?.split('/').pop(), own].filter(Boolean).join('/');
+    if (!draft.stored && !draft.hasOwnId) field('id').value = suggestedId(field('name').value, chosenCategories()[0]);
 }
 
 function edited() {
@@ -95,6 +135,7 @@ function edited() {
 }
 
 function renderCategories() {
+    /** @param {string} name */
     const remove = (name) => () => {
         draft.categories = draft.categories.filter((each) => each !== name);
         field('category').focus();
@@ -108,10 +149,12 @@ function renderCategories() {
 }
 
 function categoryField() {
+    /** @param {string} text */
     const suggest = (text) => {
         const isNew = text && !categories.has(text);
         return { options: [...(isNew ? [{ value: text, hint: 'new' }] : []), ...suggestCategories(text).options] };
     };
+    /** @param {string} name */
     const chosen = (name) => {
         draft.categories = [...new Set([...draft.categories, name])];
         renderCategories();
@@ -129,16 +172,21 @@ function categoryField() {
 /**
  * Returns the inputs for one property. The value is changed only when the user types, so the line breaks of an
  * untouched value stay exactly as they were imported.
+ *
+ * @param {PropertyRow} property
  */
 function propertyRow(property) {
-    const control = (tag, key, ariaLabel) =>
-        h(tag, {
-            ariaLabel,
-            placeholder: key,
-            value: property[key],
-            rows: 1,
-            oninput: ({ target }) => (property[key] = target.value),
-        });
+    /**
+     * @param {keyof PropertyRow} key
+     * @param {string} ariaLabel
+     */
+    const control = (key, ariaLabel) => ({
+        ariaLabel,
+        placeholder: key,
+        value: property[key],
+        /** @param {{currentTarget: {value: string}}} event */
+        oninput: ({ currentTarget }) => (property[key] = currentTarget.value),
+    });
     const remove = () => {
         draft.properties.splice(draft.properties.indexOf(property), 1);
         renderProperties();
@@ -146,8 +194,8 @@ function propertyRow(property) {
     };
     return h(
         'div.property',
-        control('input', 'key', 'Property name'),
-        control('textarea', 'value', `Value of ${property.key || 'the property'}`),
+        h('input', control('key', 'Property name')),
+        h('textarea', { rows: 1, ...control('value', `Value of ${property.key || 'the property'}`) }),
         remover(property.key || 'the property', remove),
     );
 }
@@ -156,7 +204,7 @@ function renderProperties() {
     const add = () => {
         draft.properties.push({ key: '', value: '' });
         renderProperties();
-        [...$('entity-properties').querySelectorAll('input')].at(-1).focus();
+        [...$('entity-properties').querySelectorAll('input')].at(-1)?.focus();
     };
     fill($('entity-properties'), draft.properties.map(propertyRow), button('button.link', 'Add a property', add));
 }
@@ -164,8 +212,8 @@ function renderProperties() {
 function renderGeometry() {
     const isLong = shape.vertices() > MAX_TEXT_VERTICES;
     draft.textError = null;
-    field('radius').parentElement.hidden = shape.radius() == null;
-    field('radius').value = shape.radius() ?? '';
+    required(field('radius').parentElement).hidden = shape.radius() == null;
+    field('radius').value = String(shape.radius() ?? '');
     field('geometry').value = isLong ? '' : shape.text();
     field('geometry').placeholder = isLong
         ? `${count(shape.vertices(), 'vertex', 'vertices')} are too many to show. What you paste replaces them.`
@@ -173,20 +221,24 @@ function renderGeometry() {
     report();
 }
 
-function readGeometryText({ target }) {
-    if (!target.value.trim()) return renderGeometry();
+function readGeometryText() {
+    const text = field('geometry').value;
+    if (!text.trim()) return renderGeometry();
     try {
-        shape.setText(target.value);
-        fit(shape.extent());
+        shape.setText(text);
+        fit(required(shape.extent()));
     } catch (error) {
-        report((draft.textError = error.message));
+        report((draft.textError = messageOf(error)));
     }
 }
 
 function render() {
     const { stored, nameKey } = draft;
-    const setRadius = ({ target }) =>
-        target.valueAsNumber >= 1 ? shape.setRadius(target.valueAsNumber) : renderGeometry();
+    const setRadius = () => {
+        const metres = field('radius').valueAsNumber;
+        if (metres >= 1) shape.setRadius(metres);
+        else renderGeometry();
+    };
     fill(
         form,
         h('h2', stored ? `Edit ${stored.id}` : 'New entity'),
@@ -200,9 +252,9 @@ function render() {
             h(
                 'label',
                 'Id',
-                h('input.code', { name: 'id', oninput: ({ target }) => (draft.hasOwnId = target.value !== '') }),
+                h('input.code', { name: 'id', oninput: () => (draft.hasOwnId = field('id').value !== '') }),
             ),
-        h('label', 'Radius, meters', h('input', { name: 'radius', type: 'number', min: 1, onchange: setRadius })),
+        h('label', 'Radius, meters', h('input', { name: 'radius', type: 'number', min: '1', onchange: setRadius })),
         h('div.field', h('span.hint', 'Properties'), h('div.field', { id: 'entity-properties' })),
         h(
             'details',
@@ -228,16 +280,12 @@ function render() {
     suggestId();
 }
 
+/** @param {{type?: ShapeType, stored?: Entity, etag?: string}} what */
 async function open({ type, stored, etag }) {
     update({ view: 'world' });
     if (!(await mayClose())) return;
-    const entries = Object.entries(stored?.properties ?? {});
-    // The Name field edits the property that supplies the display name, such as stop_name.
-    const naming = entries.filter(([, value]) => value === stored.name).map(([key]) => key);
-    const nameKey = ['name', ...naming].find((key) => naming.includes(key) && /name|title|label/i.test(key)) ?? 'name';
-    const properties = entries.filter(([key]) => key !== nameKey).map(([key, value]) => ({ key, value }));
-    draft = { stored, etag, nameKey, properties, categories: stored?.categories ?? [] };
-    map.dispatchEvent('edit');
+    draft = inputOf(stored, etag);
+    editStarted.emit();
     shape.open({
         id: stored?.id,
         geometry: stored?.geometry,
@@ -249,98 +297,103 @@ async function open({ type, stored, etag }) {
     });
     render();
     map.updateSize();
-    if (shape.extent() && !ol.extent.intersects(map.getView().calculateExtent(), shape.extent())) fit(shape.extent());
+    const extent = shape.extent();
+    if (extent && !ol.extent.intersects(map.getView().calculateExtent(), extent)) fit(extent);
     form.scrollIntoView({ block: 'nearest' });
     $('map').focus({ preventScroll: true });
 }
 
-/** Opens the form for an existing entity in the World view. The promise is rejected if the entity cannot be read. */
+/** @param {Response} response */
+const entityIn = async (response) => /** @type {Entity} */ (await documentOf(response));
+
+/**
+ * Opens the form for an existing entity in the World view. The promise is rejected if the entity cannot be read.
+ *
+ * @param {string} id
+ */
 async function editEntity(id) {
     const response = await request('GET', entityPath(id));
-    await open({ stored: parseForeign(await response.text()), etag: response.headers.get('ETag') });
-}
-
-/** Returns the Edit button for an entity's card, or false if the user may not change the world model. */
-export function editButton(id) {
-    const onclick = ({ target }) =>
-        editEntity(id).catch((error) => target.parentNode.after(h('p.error', error.message)));
-    return session.permissions.writeWorld && h('button', { onclick }, 'Edit');
+    await open({ stored: await entityIn(response), etag: required(response.headers.get('ETag')) });
 }
 
 /**
- * Returns the categories and properties in the form. Throws an Error for the user if something is missing or invalid.
+ * Returns the Edit button for an entity's card, or false if the user may not change the world model.
+ *
+ * @param {string} id
  */
-function attributes() {
-    const name = field('name').value.trim();
-    const entries = draft.properties
-        .map(({ key, value }) => [key.trim(), value])
-        .filter(([key, value]) => key || value);
-    if (name) entries.push([draft.nameKey, name]);
-    entries.forEach(([key, value], index) => {
-        if (!key) throw new Error(`Give the property with the value "${value}" a name.`);
-        if (!value) throw new Error(`Give the property ${key} a value, or remove it.`);
-        if (key === 'categories') throw new Error('A property cannot be called categories.');
-        if (entries.findIndex(([other]) => other === key) < index) throw new Error(`The property ${key} occurs twice.`);
-    });
-    if (!chosenCategories().length) throw new Error('Add a category, such as zone or site/depot.');
-    return { categories: chosenCategories(), properties: Object.fromEntries(entries) };
+export function editButton(id) {
+    const onclick = () => editEntity(id).catch((error) => edit.parentElement?.after(h('p.error', error.message)));
+    /** @type {HTMLButtonElement} */
+    const edit = h('button', { onclick }, 'Edit');
+    return session.permissions.writeWorld && edit;
 }
 
 /**
  * Sends the request that saves the form. Unless `overwrite` is true, it fails if another user has changed the entity in
  * the meantime, or if the id of a new entity is taken.
+ *
+ * @param {boolean} overwrite
  */
 function write(overwrite) {
     const { stored, etag, textError } = draft;
     shape.finish();
     if (textError) throw new Error(textError);
     if (!stored && !shape.vertices()) throw new Error('Draw the shape on the map, or enter its geometry as text.');
-    const body = { ...attributes(), ...(shape.isChanged() && { geometry: shape.geometry() }) };
+    const attributes = attributesOf({ ...draft, name: field('name').value, categories: chosenCategories() });
+    const body = { ...attributes, ...(shape.isChanged() && { geometry: shape.geometry() }) };
     const id = stored?.id ?? field('id').value.trim();
     if (/^\.{0,2}$/.test(id)) throw new Error('Give the entity an id, such as depot/north.');
-    if (stored && !overwrite) return request('PATCH', entityPath(id), body, null, { 'If-Match': etag });
+    if (stored && !overwrite) return request('PATCH', entityPath(id), body, null, { 'If-Match': required(etag) });
     const whole = { type: 'Feature', geometry: stored?.geometry, ...body };
     return request('PUT', entityPath(id), whole, null, overwrite ? {} : { 'If-None-Match': '*' });
 }
 
+/** @param {unknown} error */
 function explain(error) {
+    /** @param {string} label */
     const overwrite = (label) => button('button.link', label, () => save(true));
-    const invalid = /^geometry: (.*) at (\S+) (\S+)$/.exec(error.message);
+    const [message, status] = [messageOf(error), statusOf(error)];
+    const invalid = /^geometry: (.*) at (\S+) (\S+)$/.exec(message);
     if (invalid) {
         shape.mark([Number(invalid[2]), Number(invalid[3])]);
         const reason = /self-intersection/i.test(invalid[1]) ? 'The outline crosses itself' : invalid[1];
         report(`${reason} at the red ring on the map. Move or remove a vertex, and save again.`);
-    } else if (error.status === 412 && !draft.stored) {
+    } else if (status === 412 && !draft.stored) {
         report(`The id ${field('id').value} is taken. Choose another, or `, overwrite('replace that entity'));
-    } else if (error.status === 412 || error.status === 404) {
-        const done = error.status === 404 ? 'deleted' : 'changed';
+    } else if (status === 412 || status === 404) {
+        const done = status === 404 ? 'deleted' : 'changed';
         report(`Somebody has ${done} this entity since you opened it. Cancel, or `, overwrite('save your version'));
-    } else report(error.message);
+    } else report(message);
 }
 
 /**
  * Runs a save or a deletion, unless one is already running. The form closes on success, and keeps its input on failure.
+ *
+ * @param {string} progress
+ * @param {() => Promise<Entity | null>} task
+ * @param {(error: unknown) => unknown} failed
  */
 async function submit(progress, task, failed) {
     if (form.inert) return;
-    const focused = document.activeElement;
+    const control = focused();
     form.inert = true;
     field('save').textContent = progress;
     try {
         const entity = await task().finally(() => (form.inert = false));
         close();
-        map.dispatchEvent({ type: 'saved', entity });
+        worldWritten.emit(entity);
     } catch (error) {
         field('save').textContent = 'Save';
-        focused.focus();
+        control.focus();
         failed(error);
     }
 }
 
+/** @param {boolean} overwrite */
 function save(overwrite) {
     if (draft.stored && !isUnsaved()) return close();
     const task = async () => {
-        const entity = parseForeign(await (await write(overwrite)).text());
+        const entity = await entityIn(await write(overwrite));
         if (!draft.stored) [lastCategory] = entity.categories;
         return entity;
     };
@@ -348,18 +401,18 @@ function save(overwrite) {
 }
 
 async function remove() {
-    const { id, name } = draft.stored;
+    const { id, name } = required(draft.stored);
     const consequence = 'It leaves all neighborhoods and geofence collections at once. This cannot be undone.';
     if (!(await confirmed(`Delete ${name ? `${name} (${id})` : id}?`, consequence, 'Delete'))) return;
-    const task = async () => void (await request('DELETE', entityPath(id)));
-    submit('Deleting…', task, (error) => report(error.message));
+    const task = () => request('DELETE', entityPath(id)).then(() => null);
+    submit('Deleting…', task, (error) => report(messageOf(error)));
 }
 
 form.oninput = edited;
-form.onsubmit = (event) => {
+form.addEventListener('submit', (event) => {
     event.preventDefault();
     save(false);
-};
+});
 addEventListener('beforeunload', (event) => isUnsaved() && event.preventDefault());
 
 if (session.permissions.readWorld) {

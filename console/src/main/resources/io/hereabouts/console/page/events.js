@@ -1,21 +1,29 @@
-// List rows and badges for events, both those of the tracker and those of a subscription.
+// Events, both those of the tracker and those of a subscription, with their list rows and badges.
 
 import { h } from './dom.js';
 import { age, clock } from './time.js';
 
-/**
- * The badge color of each event. The object has no prototype, because a publisher could send an event name such as
- * `constructor`.
- */
-const TONES = { __proto__: null, enter: 'good', resumed: 'good', exit: 'warn', silent: 'bad' };
+/** @import { Message, TrackerEvent } from '#api' */
+
+/** @typedef {Message & {event: string}} LiveEvent one of the events of a message, such as `enter area` */
+
+/** The badge color of each event. This is a Map, because a publisher could send an event name such as `constructor`. */
+const TONES = new Map(Object.entries({ enter: 'good', resumed: 'good', exit: 'warn', silent: 'bad' }));
 
 /**
  * Returns a colored badge for an event. The text is the event's name, optionally followed by the name of a
  * subscription.
+ *
+ * @param {string} text
  */
-export const eventBadge = (text) => h(`span.badge.${TONES[text.split(' ')[0]] ?? 'plain'}`, text.slice(0, 24));
+export const eventBadge = (text) => h(`span.badge.${TONES.get(text.split(' ')[0]) ?? 'plain'}`, text.slice(0, 24));
 
-/** Returns a clickable list row for an `Event` of the HTTP API. */
+/**
+ * Returns a clickable list row for an `Event` of the HTTP API.
+ *
+ * @param {TrackerEvent} event
+ * @param {() => unknown} onclick
+ */
 export const eventRow = ({ event, entity, geofence, geofenceName, time, replayed }, onclick) =>
     h(
         'button.item.event',
@@ -25,3 +33,24 @@ export const eventRow = ({ event, entity, geofence, geofenceName, time, replayed
         replayed && h('span.badge.plain', 'replayed'),
         h('time.hint', age(time)),
     );
+
+/**
+ * Returns the events of a subscription's messages in their order. It omits `inside`, which reports no change.
+ *
+ * @param {Message[]} messages
+ * @returns {LiveEvent[]}
+ */
+export const eventsOf = (messages) =>
+    messages.flatMap((message) =>
+        message.events.filter((event) => !event.startsWith('inside')).map((event) => ({ ...message, event })),
+    );
+
+/**
+ * Returns the entity ids, or else the topic names, whose last event is an exit.
+ *
+ * @param {LiveEvent[]} events the oldest first
+ */
+export function exitedIn(events) {
+    const last = new Map(events.map(({ entity, topic, event }) => [entity ?? topic, event]));
+    return [...last].filter(([, event]) => event.startsWith('exit')).map(([id]) => id);
+}

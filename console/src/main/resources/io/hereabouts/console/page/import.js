@@ -1,10 +1,15 @@
 // Imports a file that is dropped on the page or chosen in the World view. The file is uploaded once, and previewed
 // again after each correction of the options. The world changes only when the user presses Import.
 
-import { get, post, send, session } from './api.js';
-import { $, count, fill, h, number } from './dom.js';
-import { fitDegrees, geoJson, map, overlay } from './map.js';
+import { get, post, request, session } from './api.js';
+import { $, fill, focused, h } from './dom.js';
+import { fitDegrees, geoJson, overlay } from './map.js';
+import { editStarted, worldWritten } from './signals.js';
 import { state, update, watch } from './state.js';
+import { count, messageOf, number, required } from './values.js';
+
+/** @import { ImportOptions, ImportOutcome, ImportPreview, UploadProgress } from '#api' */
+/** @import { Feature } from 'ol' */
 
 /** The size of each part of an upload. Reverse proxies commonly reject requests of more than 1 MB. */
 const PART_BYTES = 1_000_000;
@@ -44,17 +49,33 @@ const panel = h(
 const dropHint = h('div', { id: 'drop', hidden: true }, h('p.card', 'Drop a CSV, GeoJSON, GTFS or OpenStreetMap file'));
 
 /**
+ * @typedef {object} Job
+ * @property {File} file
+ * @property {ImportOptions} given the options that the user has set
+ * @property {`uploads/${string}` | null} [path] the API path of the upload
+ * @property {ImportPreview} [preview] the last preview
+ * @property {Feature[]} [shapes] the features of that preview on the map
+ * @property {boolean} [isStale] whether the options have changed since that preview
+ * @property {AbortController | null} [task] the running step
+ * @property {string | null} [error] the failure of the last step
+ * @property {boolean} [isImporting] true during the final import
+ * @property {string | null} [refusal] the message shown if the user opens another file during the final import
+ * @property {ImportOutcome} [outcome] the result of the import
+ */
+
+/**
  * The import in progress, or null.
  *
- * `file` is the chosen file, `path` the API path of its upload, and `given` the options that the user has set.
- * `preview` is the last preview, `shapes` are its features on the map, and `isStale` is true if the options have
- * changed since. `task` is the running step, and `error` the failure of the last step. `isImporting` is true during the
- * final import, and `refusal` is the message shown if the user opens another file meanwhile. `outcome` is the result of
- * the import.
+ * @type {Job | null}
  */
 let current = null;
 
-/** Runs one step of the import, and aborts any step that is still running. `step` is called with an AbortSignal. */
+/**
+ * Runs one step of the import, and aborts any step that is still running. `step` is called with an AbortSignal.
+ *
+ * @param {Job} job
+ * @param {(signal: AbortSignal) => Promise<void>} step
+ */
 async function run(job, step) {
     job.task?.abort();
     const task = (job.task = new AbortController());
@@ -63,7 +84,7 @@ async function run(job, step) {
     try {
         await step(task.signal);
     } catch (error) {
-        if (!task.signal.aborted) job.error = error.message;
+        if (!task.signal.aborted) job.error = messageOf(error);
     }
     if (task.signal.aborted) return;
     task.abort();
@@ -71,36 +92,48 @@ async function run(job, step) {
     render();
 }
 
-function showProgress({ step, done }) {
+/** @param {{step: UploadProgress['step'], done?: number}} progress */
+function showProgress({ step, done = 0 }) {
     status.textContent = `${STEPS[step]}…`;
     if (done > 0 && done < 1) bar.value = done;
     else bar.removeAttribute('value');
 }
 
 /**
- * Asks the server to `preview` or `import` the uploaded file, and polls for its progress until the response arrives.
+ * Polls for the progress of a preview or an import, until the server has answered the request for it.
+ *
+ * @template T
+ * @param {Job} job
+ * @param {Promise<T>} answer
+ * @param {AbortSignal} signal
  */
-async function read(job, action, options, signal) {
+function withProgress(job, answer, signal) {
     showProgress({ step: 'reading' });
-    const ask = () => get(job.path, null, signal).then(showProgress, () => {});
+    const path = required(job.path);
+    const ask = () => get(path, null, signal).then(showProgress, () => {});
     const timer = setInterval(ask, 500);
-    return post(`${job.path}/${action}`, options, signal).finally(() => clearInterval(timer));
+    return answer.finally(() => clearInterval(timer));
 }
 
+/**
+ * @param {Job} job
+ * @param {AbortSignal} signal
+ */
 async function preview(job, signal) {
     const before = job.preview?.bbox;
-    job.preview = await read(job, 'preview', job.given, signal);
+    job.preview = await withProgress(job, post(`${required(job.path)}/preview`, job.given, signal), signal);
     job.isStale = false;
     const { features, bbox } = job.preview;
-    job.shapes = features.filter(({ geometry }) => geometry).map(({ geometry }) => toFeature(geometry));
+    job.shapes = features.flatMap(({ geometry }) => (geometry ? new ol.Feature(geoJson.readGeometry(geometry)) : []));
     if (bbox && String(bbox) !== String(before)) fitDegrees(bbox);
 }
-
-const toFeature = (geometry) => new ol.Feature(geoJson.readGeometry(geometry));
 
 /**
  * Reads one part of the file into memory. If `fetch` read the file itself, it would report an unreadable file as a
  * network failure.
+ *
+ * @param {File} file
+ * @param {number} offset
  */
 async function partOf(file, offset) {
     try {
@@ -110,6 +143,7 @@ async function partOf(file, offset) {
     }
 }
 
+/** @param {File[]} files */
 function open(files) {
     if (files.length === 0) return;
     if (current?.isImporting) {
@@ -119,7 +153,9 @@ function open(files) {
     }
     close();
     const [file] = files;
-    const job = (current = { file, given: {} });
+    /** @type {Job} */
+    const job = { file, given: {} };
+    current = job;
     update({ view: 'world' });
     render();
     panel.focus();
@@ -130,7 +166,7 @@ function open(files) {
         job.path = `uploads/${(await post('uploads', { name: file.name, size: file.size }, signal)).id}`;
         for (let offset = 0; offset < file.size; offset += PART_BYTES) {
             showProgress({ step: 'receiving', done: offset / file.size });
-            await send('PATCH', `${job.path}?offset=${offset}`, await partOf(file, offset), signal);
+            await request('PATCH', `${job.path}?offset=${offset}`, await partOf(file, offset), signal);
         }
         await preview(job, signal);
     });
@@ -138,12 +174,14 @@ function open(files) {
 
 /**
  * Changes import options, and requests a new preview. For an option set to `undefined`, the server guesses the value.
+ *
+ * @param {ImportOptions} changes
  */
 function correct(changes) {
-    const job = current;
+    const job = required(current);
     Object.assign(job.given, changes);
     // If the server rejects the options, the form must still show the user's choice.
-    Object.assign(job.preview.options, changes);
+    Object.assign(required(job.preview).options, changes);
     job.isStale = true;
     run(job, async (signal) => {
         showProgress({ step: 'reading' });
@@ -153,17 +191,18 @@ function correct(changes) {
 }
 
 function importNow() {
-    const job = current;
+    const job = required(current);
     job.isImporting = true;
     panel.focus();
     run(job, async (signal) => {
         try {
-            job.outcome = await read(job, 'import', job.preview.options, signal);
+            const answer = post(`${required(job.path)}/import`, required(job.preview).options, signal);
+            job.outcome = await withProgress(job, answer, signal);
         } finally {
             job.isImporting = false;
         }
         job.path = null;
-        map.dispatchEvent('saved');
+        worldWritten.emit(null);
     });
 }
 
@@ -177,7 +216,14 @@ function close() {
     if (hadFocus) $('import-choose').focus();
 }
 
-/** Returns a labeled drop-down list. `choices` is an array of `[value, text]` pairs. */
+/**
+ * Returns a labeled drop-down list. `choices` is an array of `[value, text]` pairs.
+ *
+ * @param {string} label
+ * @param {string} value
+ * @param {string[][]} choices
+ * @param {(value: string) => unknown} onchange
+ */
 function select(label, value, choices, onchange) {
     const all = choices.some(([each]) => each === value) ? choices : [[value, value || 'None'], ...choices];
     return h(
@@ -185,12 +231,17 @@ function select(label, value, choices, onchange) {
         label,
         h(
             'select',
-            { ariaLabel: label, onchange: ({ target }) => onchange(target.value) },
+            { ariaLabel: label, onchange: ({ currentTarget }) => onchange(currentTarget.value) },
             all.map(([each, text]) => h('option', { value: each, selected: each === value }, text)),
         ),
     );
 }
 
+/**
+ * @param {string} label
+ * @param {string | undefined} value
+ * @param {(value: string) => unknown} onchange
+ */
 const textInput = (label, value, onchange) =>
     h(
         'label',
@@ -202,43 +253,55 @@ const textInput = (label, value, onchange) =>
             autocapitalize: 'off',
             // Each keystroke aborts the running preview, so an outdated preview never replaces the form while the user
             // types.
-            oninput: ({ target }) => onchange(target.value.trim()),
+            oninput: ({ currentTarget }) => onchange(currentTarget.value.trim()),
         }),
     );
 
+/**
+ * @param {string} label
+ * @param {'repair' | 'multiline'} key
+ */
 const checkbox = (label, key) =>
     h(
         'label.check',
         h('input', {
             type: 'checkbox',
-            checked: Boolean(current.given[key]),
-            onchange: ({ target }) => correct({ [key]: target.checked }),
+            checked: Boolean(required(current).given[key]),
+            onchange: ({ currentTarget }) => correct({ [key]: currentTarget.checked }),
         }),
         label,
     );
 
+/** @param {...keyof ImportOptions} keys */
 const unset = (...keys) => Object.fromEntries(keys.map((key) => [key, undefined]));
 
 /**
  * Returns a drop-down choice for each column. The values get the prefix "=", so that a column name cannot collide with
  * the other choices of the same list.
+ *
+ * @param {string[]} columns
  */
 const columnChoices = (columns) => columns.map((column) => [`=${column}`, `From ${column}`]);
 
-function tableControls({ format, options, columns }) {
+/** @param {ImportPreview} preview */
+function tableControls(preview) {
+    const { format, options, columns } = preview;
     const plain = columns.map((column) => [column, column]);
     const noGeometry = unset('lon', 'lat', 'wkt', 'moving');
     const { lon = '', lat = '', wkt, moving } = options;
     // A different separator or encoding yields different columns, so the options that name columns are reset.
+    /** @param {ImportOptions} changes */
     const reread = (changes) => correct({ ...noGeometry, ...unset('id', 'name', 'category-property'), ...changes });
+    /** @param {ImportOptions} changes */
     const setPoint = (changes) => {
         const point = { lon: options.lon, lat: options.lat, ...changes };
         if (point.lon && point.lat) return correct({ ...noGeometry, ...point });
         // A preview needs both the longitude and the latitude column, so the form waits until both are chosen.
         Object.assign(options, noGeometry, point);
-        current.preview.problem = 'Choose the columns of longitude and latitude.';
+        preview.problem = 'Choose the columns of longitude and latitude.';
         render();
     };
+    /** @param {string} value */
     const setGeometry = (value) =>
         value === 'point'
             ? setPoint({})
@@ -247,10 +310,12 @@ function tableControls({ format, options, columns }) {
         format === 'csv' &&
             h(
                 'div.row',
-                select('Separator', options.separator, Object.entries(SEPARATORS), (separator) =>
+                select('Separator', options.separator ?? '', Object.entries(SEPARATORS), (separator) =>
                     reread({ separator }),
                 ),
-                select('Encoding', options.encoding, Object.entries(ENCODINGS), (encoding) => reread({ encoding })),
+                select('Encoding', options.encoding ?? '', Object.entries(ENCODINGS), (encoding) =>
+                    reread({ encoding }),
+                ),
             ),
         select(
             'Geometry',
@@ -274,14 +339,17 @@ function tableControls({ format, options, columns }) {
     ];
 }
 
+/** @param {ImportPreview} preview */
 function entityControls({ format, options, columns, nameColumn }) {
+    /** @param {string} value */
     const setId = (value) =>
         correct({
             id: value.startsWith('=') ? value.slice(1) : undefined,
             'number-ids': value === 'number',
-            'id-prefix': current.given['id-prefix'] || (value === 'own' ? undefined : options['id-prefix']),
+            'id-prefix': required(current).given['id-prefix'] || (value === 'own' ? undefined : options['id-prefix']),
         });
     const noCategory = unset('category', 'category-property', 'category-under', 'osm');
+    /** @param {string} value */
     const setCategories = (value) =>
         correct({
             ...noCategory,
@@ -330,6 +398,7 @@ function entityControls({ format, options, columns, nameColumn }) {
     ];
 }
 
+/** @param {ImportOutcome} outcome */
 function rejections({ rejected, rejections }) {
     return (
         rejected > 0 && [
@@ -344,9 +413,19 @@ function rejections({ rejected, rejections }) {
     );
 }
 
-function renderFindings({ preview, outcome = preview.outcome }) {
+/**
+ * @param {ImportPreview} preview
+ * @param {ImportOutcome | undefined} imported
+ */
+function renderFindings(preview, imported) {
+    const outcome = imported ?? preview.outcome;
     const { entities, added, replaced, rejected, duplicates, repaired, skipped, categories } = outcome;
     const [example] = preview.features;
+    /**
+     * @param {string} name
+     * @param {number} value
+     * @param {'warn' | 'bad'} [tone]
+     */
     const figure = (name, value, tone) =>
         h(`div.card${value > 0 && tone ? `.${tone}` : ''}`, h('dt', name), h('dd', number(value)));
     fill(
@@ -354,7 +433,7 @@ function renderFindings({ preview, outcome = preview.outcome }) {
         h(
             'dl.figures',
             added == null ? figure('New or replaced', entities) : figure('New', added),
-            replaced != null && figure(current.outcome ? 'Replaced' : 'To replace', replaced, 'warn'),
+            replaced != null && figure(imported ? 'Replaced' : 'To replace', replaced, 'warn'),
             figure('Rejected', rejected, 'bad'),
         ),
         duplicates > 0 &&
@@ -368,7 +447,7 @@ function renderFindings({ preview, outcome = preview.outcome }) {
                 repaired > 0 && `${count(repaired, 'geometry is', 'geometries are')} repaired. `,
                 skipped > 0 &&
                     `${count(skipped, 'feature')} without a category ${skipped > 1 ? 'are' : 'is'} left out. `,
-                !current.outcome &&
+                !imported &&
                     preview.features.length < entities &&
                     `The map shows a sample of ${number(preview.features.length)}.`,
             ),
@@ -384,10 +463,12 @@ function renderFindings({ preview, outcome = preview.outcome }) {
 /**
  * Returns a summary of the import's effects, for display next to the Import button. On a phone, the preview's figures
  * may be scrolled out of view.
+ *
+ * @param {Partial<ImportOutcome>} outcome
  */
-const consequences = ({ replaced, rejected }) =>
+const consequences = ({ replaced, rejected = 0 }) =>
     [
-        replaced > 0 && `${count(replaced, 'entity', 'entities')} will be replaced.`,
+        replaced != null && replaced > 0 && `${count(replaced, 'entity', 'entities')} will be replaced.`,
         rejected > 0 && `${count(rejected, 'row is', 'rows are')} rejected.`,
         'Nothing changes until you press Import.',
     ]
@@ -395,8 +476,9 @@ const consequences = ({ replaced, rejected }) =>
         .join(' ');
 
 function renderDecision() {
-    const { preview, outcome, task, error, refusal, isImporting, isStale } = current;
+    const { preview, outcome, task, error, refusal, isImporting, isStale } = required(current);
     const size = preview?.outcome.entities ?? 0;
+    /** @param {number} value */
     const entities = (value) => count(value, 'entity', 'entities');
     failure.textContent = error ?? refusal ?? (task ? '' : (preview?.problem ?? ''));
     bar.hidden = !task;
@@ -414,14 +496,15 @@ function renderDecision() {
 
 function render() {
     panel.hidden = !current || state.view !== 'world';
-    showOnMap(panel.hidden || current.outcome ? [] : (current.shapes ?? []));
+    showOnMap(panel.hidden || current?.outcome ? [] : (current?.shapes ?? []));
     if (!current) return;
-    const { file, preview, outcome } = current;
+    const { file, given, preview, outcome } = current;
     fill(heading, h('h2', file.name), preview && h('span.badge', FORMATS[preview.format]));
     // The focused text input keeps its text and caret. Otherwise, clearing the input would fill it with the server's
     // guess.
-    const { ariaLabel, value, selectionStart, selectionEnd, type } = document.activeElement;
-    const mayHelp = (key) => preview.outcome.rejected > 0 || preview.problem || current.given[key];
+    const before = focused();
+    /** @param {'repair' | 'multiline'} key */
+    const mayHelp = (key) => Boolean(preview?.outcome.rejected || preview?.problem || given[key]);
     fill(
         form,
         preview &&
@@ -437,9 +520,11 @@ function render() {
                     checkbox('Allow line breaks in values', 'multiline'),
             ],
     );
-    if (type === 'text' && document.activeElement.ariaLabel === ariaLabel)
-        Object.assign(document.activeElement, { value, selectionStart, selectionEnd });
-    if (preview && !preview.problem) renderFindings(current);
+    if (before instanceof HTMLInputElement && before.type === 'text' && focused().ariaLabel === before.ariaLabel) {
+        const { value, selectionStart, selectionEnd } = before;
+        Object.assign(focused(), { value, selectionStart, selectionEnd });
+    }
+    if (preview && !preview.problem) renderFindings(preview, outcome);
     else fill(findings);
     renderDecision();
 }
@@ -449,16 +534,17 @@ document.body.append(dropHint);
 watch(['view'], render);
 addEventListener('pagehide', close);
 // The import panel closes when the user edits an entity, because it would hide that form.
-map.on('edit', () => void (current?.isImporting || close()));
+editStarted.listen(() => current?.isImporting || close());
 
 $('import-choose').hidden = !session.permissions.writeWorld;
 $('import-choose').onclick = () => $('import-file').click();
-$('import-file').onchange = ({ target }) => {
-    open([...target.files]);
+$('import-file').onchange = () => {
+    open([...required($('import-file').files)]);
     // The input is reset, so that choosing the same file again also fires a change event.
-    target.value = '';
+    $('import-file').value = '';
 };
 
+/** @param {DragEvent} event */
 const hasFiles = (event) => event.dataTransfer?.types.includes('Files');
 addEventListener('dragover', (event) => {
     if (!hasFiles(event)) return;
@@ -470,5 +556,5 @@ addEventListener('drop', (event) => {
     if (!hasFiles(event)) return;
     event.preventDefault();
     dropHint.hidden = true;
-    open([...event.dataTransfer.files]);
+    open([...required(event.dataTransfer).files]);
 });

@@ -2,25 +2,55 @@
 // the browser's Back button closes the card.
 
 import { activity, stateOf } from './activity.js';
-import { entityPath, get, latest, poll, session } from './api.js';
+import { getEntity, latest, poll, session, statusOf } from './api.js';
 import { choices } from './choices.js';
-import { $, closer, fill, h, pairs } from './dom.js';
+import { $, closer, fill, focused, h, pairs } from './dom.js';
 import { editButton } from './drawing.js';
-import { entitiesAt, fit, geoJson, lonLat, map, overlay } from './map.js';
+import { entitiesAt, fit, geoJson, lonLat, map, mapZoom, overlay } from './map.js';
 import { movePublisher, publisher } from './publisher.js';
+import { editStarted, mapClicked, worldChanged } from './signals.js';
 import { state, update, watch } from './state.js';
-import { MOVE_MILLIS, thingAt, things } from './things.js';
+import { MOVE_MILLIS, thingAt, thingsInView } from './things.js';
+import { required } from './values.js';
+
+/** @import { Entity, GeoJson, NearbyEntity, StateFeature } from '#api' */
+/** @import { Child } from '#elements' */
+/** @import { Geometry } from 'ol/geom.js' */
+/** @import { Pixel } from 'ol/pixel.js' */
+/** @import { Thing } from './things.js' */
+
+/**
+ * What a card is to show.
+ *
+ * @typedef {object} Chosen
+ * @property {string} [id] the entity; without it, the card is about the position
+ * @property {number[]} [at] the clicked position as `[lon, lat]`
+ * @property {NearbyEntity[]} [entities] all entities at that position
+ * @property {boolean} [zoom] whether the map moves there
+ */
 
 const highlight = overlay(2);
 
-/** The open entity card as `{id, entity, element, refresh, follow}`, or null if no entity card is open. */
+/**
+ * The open entity card, or null if no entity card is open.
+ *
+ * @type {{id: string, entity: Entity | null, follow: HTMLButtonElement} & ReturnType<typeof activity> | null}
+ */
 let card = null;
 
-/** The element that had the focus before the card opened, such as a row of the list. */
+/**
+ * The element that had the focus before the card opened, such as a row of the list.
+ *
+ * @type {HTMLElement | null}
+ */
 let opener = null;
 
+/**
+ * @param {string} title
+ * @param {...Child} content
+ */
 function open(title, ...content) {
-    if (!$('inspector').contains(document.activeElement)) opener = document.activeElement;
+    if (!$('inspector').contains(document.activeElement)) opener = focused();
     fill($('inspector'), h('div.row', h('h2', title), closer('Close', close)), content);
     $('inspector').focus({ preventScroll: true });
     // On a phone, the card is directly below the map, so scrolling to the top brings it into view.
@@ -45,11 +75,15 @@ function close() {
 /**
  * Fetches an entity's Feature from the world model, or returns null if it is not there. No request is needed if the
  * entity's latest state (`known`) has no categories, because every entity in the world model has a category.
+ *
+ * @param {string | undefined} id
+ * @param {StateFeature | null} [known]
+ * @param {AbortSignal} [signal]
  */
 async function entityOf(id, known, signal) {
-    if (!id || !session.permissions.readWorld || known?.properties.categories.length === 0) return null;
-    return get(entityPath(id), null, signal).catch((error) => {
-        if (error.status === 404) return null;
+    if (!id || !session.permissions.readWorld || known?.properties.categories?.length === 0) return null;
+    return getEntity(id, signal).catch((error) => {
+        if (statusOf(error) === 404) return null;
         throw error;
     });
 }
@@ -57,39 +91,53 @@ async function entityOf(id, known, signal) {
 /**
  * Returns the map coordinates of an entity's last fix, from the Live view's marker or else from its latest state
  * (`known`). Returns null if the entity has no fix.
+ *
+ * @param {string | undefined} id
+ * @param {StateFeature | null} known
  */
 function fixOf(id, known) {
-    const thing = things[state.view]?.get(id);
+    const thing = id ? thingsInView().get(id) : null;
     if (state.view === 'live' && thing?.isVehicle) return thing.to;
-    return known?.properties.fixTime ? ol.proj.fromLonLat(known.geometry.coordinates) : null;
+    return known?.properties.fixTime && known.geometry?.type === 'Point'
+        ? ol.proj.fromLonLat(known.geometry.coordinates)
+        : null;
 }
 
+/** @param {Geometry | null | undefined} geometry */
 function mark(geometry) {
     highlight(geometry ? [new ol.Feature({ geometry, colour: 'text', dashed: true, hollow: true })] : []);
 }
 
-/** Moves the map to a geometry. For a point, the zoom level is kept if the map is already zoomed in far enough. */
+/**
+ * Moves the map to a geometry. For a point, the zoom level is kept if the map is already zoomed in far enough.
+ *
+ * @param {Geometry} geometry
+ */
 function reveal(geometry) {
-    const view = map.getView();
-    if (geometry.getType() === 'Point' && view.getZoom() >= 15) view.setCenter(geometry.getCoordinates());
+    if (geometry instanceof ol.geom.Point && mapZoom() >= 15) map.getView().setCenter(geometry.getCoordinates());
     else fit(geometry.getExtent());
 }
 
 function followButton() {
     const button = h('button', { ariaPressed: false, hidden: true }, 'Follow');
     button.onclick = () => {
-        button.ariaPressed = button.ariaPressed !== 'true';
+        button.ariaPressed = String(button.ariaPressed !== 'true');
         refresh();
     };
     return button;
 }
 
+/**
+ * @param {AbortSignal} signal
+ * @param {Chosen} chosen
+ */
 async function render(signal, { id, at, zoom, entities = [] }) {
     // If the latest state is unavailable, the card still shows the world model's data, and reports the failure later.
     const known = id ? await stateOf(id).catch(() => null) : null;
     const entity = await entityOf(id, known, signal);
     if (signal.aborted) return;
     const fix = fixOf(id, known);
+    /** @type {GeoJson | undefined} */
     const shape = entity?.geometry ?? known?.geometry ?? (at && { type: 'Point', coordinates: at });
     const geometry = fix ? new ol.geom.Point(fix) : shape && geoJson.readGeometry(shape);
     mark(fix ? null : geometry);
@@ -100,16 +148,16 @@ async function render(signal, { id, at, zoom, entities = [] }) {
     const name = entity?.name;
     const others = [
         ...entities.filter((each) => each.id !== id),
-        ...(id && at ? [{ name: 'This place', category: at.join(', ') }] : []),
+        ...(id && at ? [{ id: undefined, name: 'This place', category: at.join(', ') }] : []),
     ];
     open(
-        name ?? id ?? at.join(', '),
+        name ?? id ?? required(at).join(', '),
         name && h('p.hint.code', id),
         h(
             'div.chips',
             entity?.categories.map((category) => h('span.chip', category)),
         ),
-        h('div.chips', card?.follow, entity && editButton(id)),
+        h('div.chips', card?.follow, entity && editButton(entity.id)),
         card?.element,
         pairs(Object.entries(entity?.properties ?? {})),
         publisher(id, fix ? lonLat(fix) : entity?.geometry ? null : at),
@@ -129,45 +177,63 @@ let requested = '';
 /** Runs an asynchronous task that opens a card. It aborts the previous task, so that the user's last choice wins. */
 const load = latest(
     0,
+    /** @param {(signal: AbortSignal) => unknown} task */
     async (signal, task) => task(signal),
     (error) => open('Cannot show it', h('p.error', error.message)),
 );
 
-/** Loads and opens the card for `chosen` (see `inspect`). With null, it only aborts a card that is still loading. */
+/**
+ * Loads and opens the card for `chosen`. With null, it only aborts a card that is still loading.
+ *
+ * @param {Chosen | null} chosen
+ */
 function show(chosen) {
     requested = chosen?.id ?? '';
     load((signal) => chosen && render(signal, chosen));
 }
 
 /**
- * Opens the card of the entity `chosen.id`, or else of the position `chosen.at`, and records the entity in the URL. The
- * card also lists `chosen.entities` as other entities at that position. With `chosen.zoom`, the map moves there.
+ * Opens a card, and records its entity in the URL.
+ *
+ * @param {Chosen} chosen
  */
 export function inspect(chosen) {
     show(chosen);
     update({ entity: requested });
 }
 
-/** Returns a row for a list of search results. A click opens the entity's card and moves the map to the entity. */
+/**
+ * Returns a row for a list of search results. A click opens the entity's card and moves the map to the entity.
+ *
+ * @param {string} id
+ * @param {string | null} name
+ * @param {string} hint
+ */
 export const searchResult = (id, name, hint) =>
     h('button.item.named', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
 
 const refresh = poll(MOVE_MILLIS, async () => {
     const refreshed = card;
-    if (!card?.element.isConnected) return;
-    const fix = fixOf(card.id, await card.refresh());
+    if (!refreshed?.element.isConnected) return;
+    const fix = fixOf(refreshed.id, await refreshed.refresh());
     if (card !== refreshed || !fix) return;
     card.follow.hidden = false;
     movePublisher($('inspector'), lonLat(fix));
-    mark(things[state.view]?.has(card.id) ? null : new ol.geom.Point(fix));
+    mark(thingsInView().has(card.id) ? null : new ol.geom.Point(fix));
     if (card.follow.ariaPressed === 'true')
         map.getView().animate({ center: fix, duration: MOVE_MILLIS, easing: ol.easing.linear });
 });
 
 map.on('pointerdrag', () => {
-    if (card) card.follow.ariaPressed = false;
+    if (card) card.follow.ariaPressed = 'false';
 });
 
+/**
+ * @param {AbortSignal} signal
+ * @param {Pixel} pixel
+ * @param {number[]} at
+ * @param {Thing | undefined} thing
+ */
 async function inspectAt(signal, pixel, at, thing) {
     // A failure is ignored, so that vehicles and positions can be inspected while the world model is unavailable.
     const entities = await entitiesAt(pixel, signal).catch(() => []);
@@ -175,7 +241,7 @@ async function inspectAt(signal, pixel, at, thing) {
 }
 
 // An import or another user may have changed or deleted the entity of the open card.
-map.on('world', async () => {
+worldChanged.listen(async () => {
     const checked = card;
     if (!checked?.entity) return;
     const entity = await entityOf(checked.id).catch(() => checked.entity);
@@ -183,14 +249,13 @@ map.on('world', async () => {
     if (isOpen && JSON.stringify(entity) !== JSON.stringify(checked.entity)) show({ id: checked.id });
 });
 
-map.on('inspect', ({ pixel, at }) => {
+mapClicked.listen(({ pixel, at }) => {
     const thing = thingAt(pixel);
-    const view = map.getView();
-    const isGroup = thing?.count > 1 && view.getZoom() < 18;
-    if (isGroup) view.animate({ center: thing.to, zoom: view.getZoom() + 2, duration: 300 });
+    const isGroup = thing && thing.count > 1 && mapZoom() < 18;
+    if (isGroup) map.getView().animate({ center: thing.to, zoom: mapZoom() + 2, duration: 300 });
     else load((signal) => inspectAt(signal, pixel, at, thing));
 });
-map.on('edit', close);
+editStarted.listen(close);
 addEventListener('keydown', ({ key }) => key === 'Escape' && close());
 watch(['view'], () => state.entity || clear());
 watch(['entity'], () => {

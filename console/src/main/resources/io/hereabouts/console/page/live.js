@@ -1,31 +1,57 @@
 // The Live view: one subscription with its messages and events. At high rates, the server sends only a sample of the
 // messages.
 
-import { latest, poll, stream } from './api.js';
-import { $, count, figures, fill, h, pairs } from './dom.js';
-import { eventBadge } from './events.js';
+import { ApiError, latest, liveLines, poll } from './api.js';
+import { $, figures, fill, h, pairs } from './dom.js';
+import { eventBadge, eventsOf, exitedIn } from './events.js';
 import { fit } from './map.js';
 import { record } from './readings.js';
 import { state, subscription, update, userProperties, watch } from './state.js';
 import { place, repaint, things } from './things.js';
 import { clock } from './time.js';
+import { count } from './values.js';
+
+/** @import { Batch, LiveLine, LiveThing, Message } from '#api' */
+/** @import { LiveEvent } from './events.js' */
 
 const MAX_MESSAGES = 1000;
 const MAX_ROWS = 50;
 const MAX_EVENTS = 30;
 const RETRY_MILLIS = 3000;
 
-/** The MQTT client id that the console uses for the running subscription, or null if no subscription is running. */
+/**
+ * The MQTT client id that the console uses for the running subscription, or null if no subscription is running.
+ *
+ * @type {string | null}
+ */
 export let liveClient = null;
 
-/** The recent messages, the newest first. */
+/**
+ * The list row of each message that has been shown. A row is reused, so that it stays expanded.
+ *
+ * @type {WeakMap<Message, HTMLElement>}
+ */
+const rows = new WeakMap();
+
+/**
+ * The recent messages, the newest first.
+ *
+ * @type {Message[]}
+ */
 let messages = [];
 
-/** The messages at the moment when the user paused the list, or null if the list is not paused. */
+/**
+ * The messages at the moment when the user paused the list, or null if the list is not paused.
+ *
+ * @type {Message[] | null}
+ */
 let paused = null;
+/** @type {LiveEvent[]} */
 let events = [];
+/** @type {{at: number, received: number}[]} */
 let samples = [];
 
+/** @param {Message} message */
 function row(message) {
     const { time, topic, entity, payload } = message;
     const details = h(
@@ -57,17 +83,19 @@ function row(message) {
             ),
         { once: true },
     );
+    rows.set(message, details);
     return details;
 }
 
 function renderMessages() {
     const wanted = $('message-filter').value.toLowerCase();
+    /** @param {Message} message */
     const matches = ({ topic, payload, userProperties }) =>
         !wanted || `${topic} ${payload} ${userProperties}`.toLowerCase().includes(wanted);
     const shown = (paused ?? messages).filter(matches).slice(0, MAX_ROWS);
     fill(
         $('messages'),
-        shown.map((message) => (message.row ??= row(message))),
+        shown.map((message) => rows.get(message) ?? row(message)),
     );
     const waiting = liveClient
         ? 'Nothing has arrived yet. Click the map to publish, or to ask why not.'
@@ -77,9 +105,10 @@ function renderMessages() {
     fill($('no-messages'), shown.length === 0 && (messages.length ? hidden : waiting));
 }
 
+/** @param {boolean} on */
 function pause(on) {
     paused = on ? (paused ?? messages) : null;
-    Object.assign($('pause'), { ariaPressed: on, textContent: on ? 'Resume' : 'Pause' });
+    Object.assign($('pause'), { ariaPressed: String(on), textContent: on ? 'Resume' : 'Pause' });
     if (!on) renderMessages();
 }
 
@@ -97,6 +126,7 @@ function renderEvents() {
     );
 }
 
+/** @param {Batch} batch */
 function renderFigures({ received, omitted }) {
     const now = performance.now();
     samples = [...samples.filter(({ at }) => now - at < 4000), { at: now, received }];
@@ -112,6 +142,7 @@ function renderFigures({ received, omitted }) {
     );
 }
 
+/** @param {LiveThing} thing */
 function move({ id, position, fixTime, payloads }) {
     record(id, payloads);
     const before = things.live.get(id);
@@ -124,29 +155,28 @@ function move({ id, position, fixTime, payloads }) {
     place(things.live, { id, position, time, isVehicle: fixTime != null });
 }
 
+/** @param {Batch} batch */
 function take(batch) {
     batch.things.forEach(move);
     if (!state.map && things.live.size) fit(ol.extent.boundingExtent([...things.live.values()].map(({ to }) => to)));
     messages = [...batch.messages.toReversed(), ...messages].slice(0, MAX_MESSAGES);
-    const news = batch.messages.flatMap((message) =>
-        message.events.filter((event) => !event.startsWith('inside')).map((event) => ({ ...message, event })),
-    );
-    events = [...news.reverse(), ...events].slice(0, MAX_EVENTS);
+    const news = eventsOf(batch.messages);
+    events = [...news.toReversed(), ...events].slice(0, MAX_EVENTS);
     if (news.length) renderEvents();
     // An exit removes the marker, because no further fixes arrive and the marker would stay at an outdated position.
-    for (const [id, { event }] of new Map(news.toReversed().map((each) => [each.entity ?? each.topic, each]))) {
-        if (event.startsWith('exit')) things.live.delete(id);
-    }
+    exitedIn(news).forEach((id) => things.live.delete(id));
     // A paused list is rendered only if it is empty, so that it stops claiming that nothing has arrived.
     if (batch.messages.length && !paused?.length) renderMessages();
     repaint();
     renderFigures(batch);
 }
 
+/** @param {{reason: string | null}} line */
 function renderStatus({ reason }) {
     fill($('live-status'), h('span.badge.good', { title: `Client ${liveClient}` }, 'Subscribed'), ' ', reason);
 }
 
+/** @param {Extract<LiveLine, {type: 'subscribed'}>} line */
 function subscribed({ client, reason }) {
     liveClient = client;
     [messages, events, samples] = [[], [], []];
@@ -166,11 +196,12 @@ const connect = latest(
         if (!state.live) return;
         const wanted = {
             topicFilter: state.topic,
-            qos: Number(state.qos),
+            // A link can contain any QoS. The server refuses an invalid one.
+            qos: /** @type {0 | 1 | 2} */ (Number(state.qos)),
             properties: userProperties(),
             location: state.location || null,
         };
-        for await (const line of stream('live', wanted, signal)) {
+        for await (const line of liveLines(wanted, signal)) {
             if (line.type === 'subscribed') subscribed(line);
             else if (line.type === 'batch') take(line);
             else if (line.type === 'status') renderStatus(line);
@@ -179,7 +210,7 @@ const connect = latest(
         throw new Error('The console has ended the stream.');
     },
     (error) => {
-        const isRefused = error.status < 500;
+        const isRefused = error instanceof ApiError && error.status < 500;
         liveClient = null;
         fill($('live-figures'));
         fill($('live-error'), error.message);

@@ -1,16 +1,18 @@
 // The entry point of the page. It shows the login form if necessary, and then loads the views.
 
-import { get, post, send, session } from './api.js';
-import { $ } from './dom.js';
+import { get, post, request, session } from './api.js';
+import { $, findAll, valuesOf } from './dom.js';
 import { replace, state, update, watch } from './state.js';
+import { messageOf, required } from './values.js';
 
 function login() {
-    document.querySelectorAll('nav, main').forEach((part) => (part.hidden = true));
+    findAll(document, 'nav, main').forEach((part) => (part.hidden = true));
     $('login').hidden = false;
-    $('login').user.focus();
+    $('login').querySelector('input')?.focus();
     $('login').onsubmit = (event) => {
         event.preventDefault();
-        post('session', Object.fromEntries(new FormData(event.target))).then(
+        const { user, password } = valuesOf($('login'));
+        post('session', { user, password }).then(
             () => location.reload(),
             (error) => ($('login-error').textContent = error.message),
         );
@@ -18,22 +20,22 @@ function login() {
 }
 
 async function start() {
-    const nav = document.querySelector('nav');
-    const tabs = [...nav.children];
+    const nav = required(document.querySelector('nav'));
+    const tabs = [...nav.querySelectorAll('button')];
     tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '' })));
     const { readState, readWorld } = session.permissions;
     if (state.view === 'now' && !readState) replace({ view: readWorld ? 'world' : 'live' });
     watch(['view'], () => {
         if (!tabs.some((tab) => tab.value === state.view)) replace({ view: 'now' });
-        tabs.forEach((tab) => (tab.ariaCurrent = tab.value === state.view));
-        for (const part of document.querySelectorAll('[data-views]'))
-            part.hidden = !part.dataset.views.includes(state.view);
+        tabs.forEach((tab) => (tab.ariaCurrent = String(tab.value === state.view)));
+        for (const part of findAll(document, '[data-views]')) part.hidden = !part.dataset.views?.includes(state.view);
     });
     $('user').textContent = session.user ?? '';
     Object.assign($('logout'), {
         hidden: !session.secured,
         textContent: session.authenticated ? 'Log out' : 'Log in',
-        onclick: () => (!session.authenticated ? login() : send('DELETE', 'session').finally(() => location.reload())),
+        onclick: () =>
+            !session.authenticated ? login() : request('DELETE', 'session').finally(() => location.reload()),
     });
     await Promise.all(
         ['now', 'world', 'import', 'builder', 'live', 'operations'].map((view) => import(`./${view}.js`)),
@@ -48,5 +50,5 @@ try {
     $('starting').textContent = '';
     await (session.authenticated || Object.values(session.permissions).includes(true) ? start() : login());
 } catch (error) {
-    $('starting').textContent = `${error.message} Then reload this page.`;
+    $('starting').textContent = `${messageOf(error)} Then reload this page.`;
 }

@@ -2,29 +2,35 @@
 // searches the state and groups the markers, so the page does the same work for a million entities as for two thousand.
 
 import { get, latest, poll, session } from './api.js';
-import { $, count, fill, h, number, patch } from './dom.js';
+import { $, fill, findAll, h, patch } from './dom.js';
 import { eventRow } from './events.js';
 import { inspect, searchResult } from './inspector.js';
-import { fitDegrees, map } from './map.js';
+import { fitDegrees, map, mapSize } from './map.js';
+import { bboxParameter, payloadSummary, warningOf } from './overview.js';
 import { entityHint } from './picker.js';
-import { fieldsOf, record } from './readings.js';
+import { record } from './readings.js';
 import { state, watch } from './state.js';
-import { MOVE_MILLIS, place, repaint, things } from './things.js';
+import { MOVE_MILLIS, place, repaint, things, thingsInView } from './things.js';
 import { age, clock } from './time.js';
+import { count, number } from './values.js';
+
+/** @import { Overview, RecentEvents, StateFeature } from '#api' */
 
 const PAGE = 100;
 const MAX_LISTED = 1000;
-
-/** The lag in records up to which no warning is shown. A lag of up to five records for each entity is tolerated too. */
-const MAX_LAG = 1000;
 
 /** The timeout of a refresh. Without it, a request could hang forever, for example when a phone changes networks. */
 const TIMEOUT_MILLIS = 20_000;
 
 let limit = PAGE;
 
-/** The last responses of `api/overview` and `api/events`. They stay on the page while the server is unreachable. */
+/**
+ * The last response of `api/overview`. It stays on the page while the server is unreachable, as the events do.
+ *
+ * @type {Overview | null}
+ */
 let overview = null;
+/** @type {RecentEvents | null} */
 let recent = null;
 
 /**
@@ -39,6 +45,8 @@ let fitted = 0;
 /**
  * Returns the time to display for an entity: that of its fix, or else of its newest payload. After a replay, it can be
  * years in the past.
+ *
+ * @param {StateFeature['properties']} properties
  */
 const timeOf = ({ eventTime }) => Date.parse(eventTime);
 
@@ -47,26 +55,14 @@ const timeOf = ({ eventTime }) => Date.parse(eventTime);
  * into view.
  */
 function viewport() {
-    const extent = map.getView().calculateExtent(map.getSize().map((pixels) => pixels + 80));
-    const [west, south, east, north] = ol.proj.transformExtent(extent, 'EPSG:3857', 'EPSG:4326');
-    const wrap = (lon) => lon - 360 * Math.round(lon / 360);
-    const box = east - west >= 360 ? [-180, south, 180, north] : [wrap(west), south, wrap(east), north];
-    return box.map((degrees) => degrees.toFixed(6)).join();
+    const extent = map.getView().calculateExtent(mapSize().map((pixels) => pixels + 80));
+    return bboxParameter(ol.proj.transformExtent(extent, 'EPSG:3857', 'EPSG:4326'));
 }
 
-/**
- * Returns the first fields of a payload as one line. Ids and timestamps are omitted, because the list row already shows
- * them.
- */
-const summary = (id, payload) =>
-    fieldsOf(payload)
-        .filter(([field, value]) => !(/id$/i.test(field) && id.endsWith(value)) && !/^\d{4}-\d\d-\d\dT/.test(value))
-        .slice(0, 6)
-        .map(([field, value]) => `${field} ${typeof value === 'number' ? +value.toPrecision(7) : value}`)
-        .join(' · ');
-
+/** @param {StateFeature} entity */
 function row({ id, properties }) {
     const { name, fixTime, silent, payloads } = properties;
+    const newest = payloads?.at(-1);
     const time = timeOf(properties);
     return h(
         'button.item.thing',
@@ -75,7 +71,7 @@ function row({ id, properties }) {
         h(
             'span',
             h('span', h('b', name ?? id), name && h('span.hint', ` ${id}`)),
-            h('span.hint', payloads?.length > 0 && summary(id, payloads.at(-1))),
+            h('span.hint', newest && payloadSummary(id, newest)),
         ),
         silent.length > 0 && h('span.badge.bad', 'silent'),
         h('time.hint', { title: clock(time) }, age(time)),
@@ -90,12 +86,7 @@ const nothingYet = () =>
         session.permissions.writeWorld && h('p', 'To add your own places, drop a CSV or GeoJSON file on this page.'),
     );
 
-function warningOf({ entities, behind, warnings }) {
-    const isLagging = behind.records > Math.max(MAX_LAG, 5 * entities);
-    const all = [...warnings, ...(isLagging ? [`the state is ${number(behind.records)} records behind`] : [])];
-    return all.length > 0 && all.join('; ');
-}
-
+/** @param {Overview} overview */
 function renderList({ entities, silent, matches, list }) {
     const more = () => {
         limit += PAGE;
@@ -114,10 +105,12 @@ function renderList({ entities, silent, matches, list }) {
     );
 }
 
+/** @param {StateFeature[]} markers */
 function renderMarkers(markers) {
     const ids = new Set(markers.map(({ id }) => id));
     [...things.now.keys()].filter((id) => !ids.has(id)).forEach((id) => things.now.delete(id));
     for (const { id, geometry, properties } of markers) {
+        if (geometry?.type !== 'Point') continue;
         const { name, count, fixTime, silent } = properties;
         const [isVehicle, isSilent] = [fixTime != null, silent.length > 0];
         const time = timeOf(properties);
@@ -134,6 +127,7 @@ const isAimingAtEvent = () =>
         matchMedia('(hover: hover)').matches ? 'button:hover, :focus-visible' : ':focus-visible',
     );
 
+/** @param {RecentEvents} answer */
 function renderEvents({ events, warnings }) {
     const hint = $('now-search').value
         ? 'No recent event matches the search.'
@@ -146,6 +140,7 @@ function renderEvents({ events, warnings }) {
     );
 }
 
+/** @param {AbortSignal} signal */
 async function load(signal) {
     // The World view uses this data too, without the search, so that a user can see the vehicles when drawing a site.
     const isNow = state.view === 'now';
@@ -166,16 +161,17 @@ async function load(signal) {
     for (const { id, properties } of [...overview.markers, ...overview.list])
         record(id, properties.payloads ?? [], properties.lastHeard);
     renderMarkers(overview.markers);
+    return overview;
 }
 
 const refresh = poll(MOVE_MILLIS, async () => {
-    if (things[state.view] !== things.now || !session.permissions.readState) return;
+    if (thingsInView() !== things.now || !session.permissions.readState) return;
     const warning = await load(AbortSignal.timeout(TIMEOUT_MILLIS)).then(
-        () => warningOf(overview),
+        warningOf,
         (error) => `This list and the map are not up to date. ${error.message}`,
     );
     patch($('now-warning'), warning);
-    if (!overview) return;
+    if (!overview || !recent) return;
     renderList(overview);
     renderEvents(recent);
     repaint();
@@ -203,7 +199,7 @@ function search() {
 if (session.permissions.readState) {
     $('now-search').oninput = $('now-silent').onchange = search;
     $('now-search').onkeydown = ({ key }) => {
-        const first = $('now-list').querySelector('.thing') ?? $('now-places').querySelector('button');
+        const first = findAll($('now-list'), '.thing').at(0) ?? $('now-places').querySelector('button');
         if (key === 'Enter') first?.click();
     };
     // Animated moves cause no refresh, because following a vehicle moves the map constantly.

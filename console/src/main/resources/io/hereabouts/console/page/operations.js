@@ -1,39 +1,43 @@
 // The Operations view: edges, routers and clients.
 
-import { get, latest, poll, send, session } from './api.js';
-import { $, closer, figures, fill, h, number, pairs, patch } from './dom.js';
+import { get, latest, poll, request, session, settled } from './api.js';
+import { rate, sum } from './counters.js';
+import { $, closer, figures, fill, h, pairs, patch } from './dom.js';
 import { state, watch } from './state.js';
 import { clock } from './time.js';
+import { messageOf, number, required } from './values.js';
 import { whyNotForm } from './why.js';
+
+/** @import { Answer, Client, ClientSubscription } from '#api' */
+/** @import { Child } from '#elements' */
+
+/**
+ * @template Row
+ * @typedef {{[Key in keyof Row & string]: Row[Key] extends number | null ? Key : never}[keyof Row & string]} NumericKey
+ */
 
 const PAGE = 25;
 
-/** The previous value and time of each counter by name, from which `rate` computes the change. */
-const readings = new Map();
 let offset = 0;
 
-/** The function that reloads the client shown in the dialog, or null while the dialog is closed. */
+/**
+ * The function that reloads the client shown in the dialog, or null while the dialog is closed.
+ *
+ * @type {(() => Promise<void>) | null}
+ */
 let refreshClient = null;
 
-/**
- * Returns a counter's increase per second since the previous call with this name. Returns null on the first call, and
- * if the counter has decreased, as after a restart.
- */
-function rate(name, total) {
-    const [last, at] = [readings.get(name), performance.now()];
-    readings.set(name, { total, at });
-    return last?.total != null && total != null && total >= last.total
-        ? Math.round((1000 * (total - last.total)) / (at - last.at))
-        : null;
-}
-
-const sum = (rows, key) =>
-    rows.some((row) => row[key] != null) ? rows.reduce((total, row) => total + (row[key] ?? 0), 0) : null;
+/** @param {{connected: boolean}} peer */
 const connection = ({ connected }) => (connected ? h('span.badge.good', 'connected') : h('span.badge', 'offline'));
 
 /**
  * Returns a table of the rows, or the text `empty` if there are none. `columns` maps each column title to a function
  * that renders a row's cell, or to the name of a numeric property of the row.
+ *
+ * @template Row
+ * @param {Row[]} rows
+ * @param {string} empty
+ * @param {Record<string, NumericKey<Row> | ((row: Row) => Child)>} columns
  */
 function table(rows, empty, columns) {
     if (!rows.length) return h('p.empty', empty);
@@ -53,7 +57,9 @@ function table(rows, empty, columns) {
                 h(
                     'tr',
                     all.map(([, cell]) =>
-                        typeof cell === 'string' ? h('td.number', number(row[cell])) : h('td', cell(row) ?? '–'),
+                        typeof cell === 'string'
+                            ? h('td.number', number(/** @type {number | null} */ (row[cell])))
+                            : h('td', cell(row) ?? '–'),
                     ),
                 ),
             ),
@@ -61,10 +67,25 @@ function table(rows, empty, columns) {
     );
 }
 
-function renderEdges({ edges, fieldEdges }) {
+/**
+ * Adds the messages per second that an edge has received and delivered since the previous call.
+ *
+ * @param {Answer<'get', 'edges'>['edges'][number]} edge
+ */
+const withRates = (edge) => ({
+    ...edge,
+    in: rate(`in ${edge.id}`, edge.published),
+    out: rate(`out ${edge.id}`, edge.delivered),
+});
+
+/**
+ * @param {ReturnType<typeof withRates>[]} edges
+ * @param {Answer<'get', 'edges'>['fieldEdges']} fieldEdges
+ */
+function renderEdges(edges, fieldEdges) {
+    /** @type {Map<string, number>} */
     const drops = new Map();
     for (const edge of edges) {
-        Object.assign(edge, { in: rate(`in ${edge.id}`, edge.published), out: rate(`out ${edge.id}`, edge.delivered) });
         Object.entries(edge.dropped ?? {}).forEach(
             ([reason, total]) => total && drops.set(reason, (drops.get(reason) ?? 0) + total),
         );
@@ -104,6 +125,7 @@ function renderEdges({ edges, fieldEdges }) {
     );
 }
 
+/** @param {Answer<'get', 'routers'>} group */
 function renderRouters(group) {
     patch(
         $('routers'),
@@ -117,11 +139,11 @@ function renderRouters(group) {
 }
 
 async function refreshCluster() {
-    const [cluster, group] = await Promise.allSettled([get('edges'), get('routers')]);
-    const failure = cluster.reason ?? group.reason;
-    const edges = cluster.value?.edges ?? [];
+    const [cluster, group] = await Promise.all([settled(get('edges')), settled(get('routers'))]);
+    const failure = cluster.error ?? group.error;
+    const edges = cluster.value?.edges.map(withRates) ?? [];
     patch($('operations-error'), failure && `${failure.message} Trying again; what is shown may be old.`);
-    if (cluster.value) renderEdges(cluster.value);
+    if (cluster.value) renderEdges(edges, cluster.value.fieldEdges);
     if (group.value) renderRouters(group.value);
     patch(
         $('figures'),
@@ -136,6 +158,7 @@ async function refreshCluster() {
     );
 }
 
+/** @param {AbortSignal} [signal] */
 async function listClients(signal) {
     const query = () => ({ q: $('client-search').value.trim(), offset, limit: PAGE });
     const asked = query();
@@ -171,14 +194,17 @@ async function listClients(signal) {
     $('next').onclick = () => turnTo(offset + clients.length);
 }
 
+/** @param {Error} error */
 const listFailed = (error) => fill($('clients-error'), error.message);
 const listSoon = latest(150, listClients, listFailed);
 
+/** @param {number} first */
 function turnTo(first) {
     offset = Math.max(0, first);
     listSoon();
 }
 
+/** @param {ClientSubscription} subscription */
 function subscriptionCard({ topicFilter, qos, name, properties, active, waitingFor }) {
     return h(
         'div.card.stack',
@@ -193,10 +219,18 @@ function subscriptionCard({ topicFilter, qos, name, properties, active, waitingF
     );
 }
 
+/**
+ * @param {Client} client
+ * @param {string} path
+ */
 function actions(client, path) {
     const failure = h('p.error', { role: 'alert' });
+    /**
+     * @param {'POST' | 'DELETE'} method
+     * @param {string} target
+     */
     const act = (method, target) =>
-        send(method, target).then(
+        request(method, target).then(
             () => {
                 $('dialog').close();
                 listSoon();
@@ -220,6 +254,7 @@ function actions(client, path) {
     ];
 }
 
+/** @param {Client} client */
 function clientFacts(client) {
     const { edge, user, address, protocol, inFlight, queued, lastDrop } = client;
     return pairs(
@@ -239,8 +274,12 @@ function clientFacts(client) {
 /**
  * Returns a function `(data, render)` that fills the element only if the data has changed, so that periodic refreshes
  * do not clear the user's text selection.
+ *
+ * @param {HTMLElement} element
+ * @returns {(data: unknown, render: () => Child) => void}
  */
 function updater(element) {
+    /** @type {string} */
     let shown;
     return (data, render) => {
         if (shown === JSON.stringify(data)) return;
@@ -249,12 +288,17 @@ function updater(element) {
     };
 }
 
+/** @param {string} id */
 function showClient(id) {
-    const path = `clients/${encodeURIComponent(id)}`;
+    const path = /** @type {const} */ (`clients/${encodeURIComponent(id)}`);
     const failure = h('p.error', { role: 'alert' });
     const parts = [h('div', h('p.empty', 'Asking its edge…')), h('div.stack'), h('div'), h('div.stack')];
     const [showFacts, showActions, showForm, showSubscriptions] = parts.map(updater);
     let first = 0;
+    /**
+     * @param {string} label
+     * @param {number} to
+     */
     const turn = (label, to) =>
         h(
             'button',
@@ -290,12 +334,12 @@ function showClient(id) {
                 ),
             ]);
         } catch (error) {
-            fill(failure, error.message);
+            fill(failure, messageOf(error));
             showFacts(null, () => null);
         }
     };
     fill(
-        $('dialog').firstElementChild,
+        required($('dialog').firstElementChild),
         h(
             'div.row',
             h('h2', id),

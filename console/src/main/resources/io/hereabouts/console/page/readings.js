@@ -3,6 +3,13 @@
 // for the chart.
 
 import { now } from './time.js';
+import { required } from './values.js';
+
+/** @import { Payload } from '#api' */
+
+/** @typedef {[path: string, value: unknown]} Field */
+/** @typedef {{time: number, numbers: Map<string, number>}} Sample */
+/** @typedef {Sample & {heard: number, fields: Field[], samples: Sample[]}} Reading */
 
 const MAX_ENTITIES = 20_000;
 const MAX_TOPICS = 16;
@@ -10,29 +17,55 @@ const MAX_TOPICS = 16;
 /** The maximum number of values in all samples together. Beyond it, the least recently changed entities are evicted. */
 const MAX_VALUES = 1_000_000;
 
-/** The readings by entity id and then by topic name, with the least recently changed entity first. */
+/**
+ * The readings by entity id and then by topic name, with the least recently changed entity first.
+ *
+ * @type {Map<string, Map<string, Reading>>}
+ */
 const entities = new Map();
 let storedValues = 0;
 
+/** @param {Map<string, Reading>} topics */
 const valuesIn = (topics) =>
     [...topics.values()].reduce((sum, { fields, samples }) => sum + fields.length * samples.length, 0);
 
-/** Flattens a JSON value into `[path, value]` pairs, with paths such as `engine.temperature`. */
+/**
+ * @param {unknown} value
+ * @returns {value is object}
+ */
+const isNested = (value) => value !== null && typeof value === 'object';
+
+/**
+ * Flattens a JSON value into `[path, value]` pairs, with paths such as `engine.temperature`.
+ *
+ * @param {unknown} value
+ * @param {string} [path]
+ * @returns {Field[]}
+ */
 function flatten(value, path) {
-    const isNested = (each) => each !== null && typeof each === 'object';
+    if (!isNested(value)) return [[path ?? 'value', value]];
     // An array of plain values, such as a pair of coordinates, is kept as one field, because it reads best on one line.
-    const hasParts = isNested(value) && Object.values(value).some(Array.isArray(value) ? isNested : () => true);
-    if (!hasParts) return [[path ?? 'value', isNested(value) ? JSON.stringify(value) : value]];
+    const hasParts = Object.values(value).some(Array.isArray(value) ? isNested : () => true);
+    if (!hasParts) return [[path ?? 'value', JSON.stringify(value)]];
     return Object.entries(value).flatMap(([name, part]) => flatten(part, path == null ? name : `${path}.${name}`));
 }
 
-/** Returns the fields of a `Payload` of the HTTP API as `[path, value]` pairs. */
+/**
+ * Returns the fields of a `Payload` of the HTTP API as `[path, value]` pairs.
+ *
+ * @param {Payload} payload
+ * @returns {Field[]}
+ */
 export function fieldsOf({ encoding, payload }) {
     if (encoding === 'omitted') return [['value', '(too large to show)']];
     return encoding === 'base64' ? [['Base64', payload]] : flatten(payload);
 }
 
-/** Returns the fields that can be charted, as a Map from name to number. Booleans become 0 and 1. */
+/**
+ * Returns the fields that can be charted, as a Map from name to number. Booleans become 0 and 1.
+ *
+ * @param {Field[]} fields
+ */
 const numbersOf = (fields) =>
     new Map(
         fields
@@ -44,10 +77,12 @@ const numbersOf = (fields) =>
  * Stores the last payloads of an entity. A payload with an older event time replaces a newer payload only if the
  * tracker has received it later. That happens if the entity's state was deleted and its history is then replayed.
  *
- * @param lastHeard the entity's `lastHeard` in the latest state; undefined for payloads from the live subscription
+ * @param {string} id
+ * @param {Payload[]} payloads
+ * @param {string} [lastHeard] the entity's `lastHeard` in the latest state; absent for live payloads
  */
 export function record(id, payloads, lastHeard) {
-    const topics = entities.get(id) ?? new Map();
+    const topics = readingsOf(id);
     const heard = lastHeard ? Date.parse(lastHeard) : now();
     storedValues -= valuesIn(topics);
     for (const payload of payloads) {
@@ -66,7 +101,7 @@ export function record(id, payloads, lastHeard) {
         entities.delete(id);
         entities.set(id, topics);
     }
-    while (topics.size > MAX_TOPICS) topics.delete(topics.keys().next().value);
+    while (topics.size > MAX_TOPICS) topics.delete(required(topics.keys().next().value));
     storedValues += valuesIn(topics);
     while (entities.size > MAX_ENTITIES || storedValues > MAX_VALUES) {
         const [[oldest, itsTopics]] = entities;
@@ -75,13 +110,25 @@ export function record(id, payloads, lastHeard) {
     }
 }
 
-/** Returns the readings `{time, fields, numbers, samples}` of an entity, as a Map by topic name. */
+/**
+ * Returns the readings of an entity by topic name.
+ *
+ * @param {string} id
+ * @returns {Map<string, Reading>}
+ */
 export const readingsOf = (id) => entities.get(id) ?? new Map();
 
-/** Returns the newest value that an entity has published in a field, on any topic name, if it is a number. */
+/**
+ * Returns the newest value that an entity has published in a field, on any topic name, if it is a number.
+ *
+ * @param {string} id
+ * @param {string} field
+ */
 export function numberOf(id, field) {
+    /** @type {Reading | undefined} */
     let newest;
     for (const reading of readingsOf(id).values())
-        if (!(newest?.time > reading.time) && reading.fields.some(([name]) => name === field)) newest = reading;
+        if (!(newest && newest.time > reading.time) && reading.fields.some(([name]) => name === field))
+            newest = reading;
     return newest?.numbers.get(field);
 }

@@ -2,12 +2,35 @@
 // module paints its own canvas, because a vector layer would index and style thousands of features again for each
 // frame.
 
-import { $, fill, h, number } from './dom.js';
+import { $, fill, findAll, h } from './dom.js';
 import { map } from './map.js';
 import { numberOf, readingsOf } from './readings.js';
 import { state, update, watch } from './state.js';
 import { colour } from './styles.js';
 import { age, now } from './time.js';
+import { number, required } from './values.js';
+
+/** @import { Coordinate } from 'ol/coordinate.js' */
+/** @import { Extent } from 'ol/extent.js' */
+/** @import { Pixel } from 'ol/pixel.js' */
+
+/**
+ * @typedef {object} Thing
+ * @property {string} id
+ * @property {string | null} [name]
+ * @property {number} time the newest event time in milliseconds
+ * @property {boolean} isVehicle whether the position is a fix
+ * @property {boolean} isSilent
+ * @property {number} count the number of entities that share the marker
+ * @property {Coordinate} from where the marker's animation begins
+ * @property {Coordinate} to the marker's position
+ * @property {number} changed when the animation began, as by `performance.now`
+ * @property {Coordinate[]} trail
+ * @property {number | null} [heading] the direction on the screen, in radians clockwise from east
+ * @property {number} [value] the value of the field that colors the markers
+ */
+
+/** @typedef {Pick<Thing, 'id' | 'time' | 'isVehicle'> & Partial<Pick<Thing, 'name' | 'isSilent' | 'count'>>} Facts */
 
 /** The color scale for coloring markers by a payload field, from the lowest value to the highest. */
 const RAMP = ['#5b3fc4', '#4560d2', '#2a82d0', '#14a0bc', '#1fb799', '#62c765', '#aed03c', '#f2c822'];
@@ -36,18 +59,39 @@ const MAX_GAP_MILLIS = 300_000;
 /** A marker's label includes its age if its last event time is older than this. */
 const OLD_MILLIS = 60_000;
 
-/** The markers of each view, as a Map by id with the least recently changed first. */
+/**
+ * The markers of each view, as a Map by id with the least recently changed first.
+ *
+ * @type {Record<'now' | 'live', Map<string, Thing>>}
+ */
 export const things = { now: new Map(), live: new Map() };
-things.world = things.now;
+
+/**
+ * Returns the markers of the current view. The World view shares those of the Now view, and some views have none.
+ *
+ * @returns {Map<string, Thing>}
+ */
+export function thingsInView() {
+    if (state.view === 'live') return things.live;
+    return state.view === 'now' || state.view === 'world' ? things.now : new Map();
+}
 
 const canvas = h('canvas.things');
-const context = canvas.getContext('2d');
+const context = required(canvas.getContext('2d'));
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
+/** @type {Set<string>} */
 const fields = new Set();
-/** The number of names that each entity has added to `fields`. */
+/**
+ * The number of names that each entity has added to `fields`.
+ *
+ * @type {Map<string, number>}
+ */
 const fieldsAdded = new Map();
-let frame;
+/** The geometry of the map's last frame. Until the first frame, no marker is in view. */
+let frame = { size: [0, 0], pixelRatio: 1, transform: [1, 0, 0, 1, 0, 0], resolution: 1 };
+/** @type {number | undefined} */
 let scheduled;
+/** @type {number[] | null} */
 let range = null;
 
 /**
@@ -55,7 +99,7 @@ let range = null;
  * already show the fixed entities.
  */
 const isPlain = () => state.view === 'world';
-const shown = () => [...(things[state.view]?.values() ?? [])].filter(({ isVehicle }) => isVehicle || !isPlain());
+const shown = () => [...thingsInView().values()].filter(({ isVehicle }) => isVehicle || !isPlain());
 
 map.addLayer(
     new ol.layer.Layer({
@@ -68,23 +112,34 @@ map.addLayer(
     }),
 );
 
+/**
+ * @param {Coordinate} coordinate
+ * @returns {[number, number]}
+ */
 function toPixel([x, y]) {
     const [scaleX, , , scaleY, left, top] = frame.transform;
     return [x * scaleX + left, y * scaleY + top];
 }
 
+/** @param {Thing} thing */
 const progress = (thing) => Math.min(1, (performance.now() - thing.changed) / MOVE_MILLIS);
+/**
+ * @param {Thing} thing
+ * @param {number} part
+ */
 const between = ({ from, to }, part) => from.map((start, axis) => start + (to[axis] - start) * part);
 
 /**
- * Adds or updates a marker in `all`, which is one of the Maps in `things`. `time` is its newest event time in
- * milliseconds, `isVehicle` is true if its position is a fix, and `count` is the number of entities that share the
- * marker.
+ * Adds or updates a marker in `all`, which is one of the Maps in `things`. `position` is `[lon, lat]`.
+ *
+ * @param {Map<string, Thing>} all
+ * @param {Facts & {position: number[]}} facts
  */
 export function place(all, { id, position, time, isVehicle, name, isSilent = false, count = 1 }) {
     const before = all.get(id);
     const to = ol.proj.fromLonLat(position);
-    const [east, north] = before ? [to[0] - before.to[0], to[1] - before.to[1]] : [];
+    const [east, north] = before ? [to[0] - before.to[0], to[1] - before.to[1]] : [0, 0];
+    /** @type {Thing} */
     const thing = {
         changed: -Infinity,
         from: to,
@@ -107,7 +162,7 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
     }
     all.delete(id);
     all.set(id, thing);
-    if (all.size > MAX_THINGS) all.delete(all.keys().next().value);
+    if (all.size > MAX_THINGS) all.delete(required(all.keys().next().value));
     for (const { numbers } of readingsOf(id).values()) {
         for (const field of numbers.keys()) {
             const added = fieldsAdded.get(id) ?? 0;
@@ -131,14 +186,18 @@ export function repaint() {
     all.forEach(
         (thing) => (thing.value = thing.count > 1 || !state.field ? undefined : numberOf(thing.id, state.field)),
     );
-    const values = all.map(({ value }) => value).filter(Number.isFinite);
+    const values = all.flatMap(({ value }) => value ?? []);
     range = values.length && !isPlain() ? [Math.min(...values), Math.max(...values)] : null;
     $('legend').hidden = !range;
     range?.forEach((value, end) => fill($('legend').children[2 * end], number(value)));
     schedule();
 }
 
-/** Returns the marker nearest to a pixel, or undefined if no marker is close enough to have been clicked. */
+/**
+ * Returns the marker nearest to a pixel, or undefined if no marker is close enough to have been clicked.
+ *
+ * @param {Pixel} pixel
+ */
 export function thingAt([x, y]) {
     let nearest;
     let least = matchMedia('(pointer: coarse)').matches ? 20 : 11;
@@ -152,18 +211,24 @@ export function thingAt([x, y]) {
 
 function schedule() {
     scheduled ??= requestAnimationFrame(() => {
-        scheduled = null;
-        if (frame) paint();
+        scheduled = undefined;
+        paint();
     });
 }
 
+/** @param {Thing} thing */
 function colourOf({ value, isVehicle }) {
     if (!range) return colour(isVehicle ? 'vehicle' : 'accent');
+    if (value == null) return colour('muted');
     const [min, max] = range;
     return RAMP[Math.round(((value - min) / (max - min || 1)) * (RAMP.length - 1))] ?? colour('muted');
 }
 
-/** Returns a marker's priority. Markers with a higher priority are painted on top, and get their labels first. */
+/**
+ * Returns a marker's priority. Markers with a higher priority are painted on top, and get their labels first.
+ *
+ * @param {Thing} thing
+ */
 const rank = ({ id, isSilent, isVehicle }) => (id === state.entity ? 3 : isSilent ? 2 : Number(isVehicle));
 
 function paint() {
@@ -187,6 +252,14 @@ function paint() {
     if (state.labels && !isPlain()) paintLabels(markers, isCrowded);
 }
 
+/**
+ * @param {Thing} thing
+ * @param {number} x
+ * @param {number} y
+ * @param {number} part
+ * @param {boolean} isCrowded
+ * @param {number} scale
+ */
 function paintMarker(thing, x, y, part, isCrowded, scale) {
     const { id, heading, isSilent, isVehicle } = thing;
     context.fillStyle = context.strokeStyle = colourOf(thing);
@@ -207,7 +280,13 @@ function paintMarker(thing, x, y, part, isCrowded, scale) {
     }
 }
 
-/** Paints a marker that several entities share. It shows their number, and has a red ring if one of them is silent. */
+/**
+ * Paints a marker that several entities share. It shows their number, and has a red ring if one of them is silent.
+ *
+ * @param {Thing} group
+ * @param {number} x
+ * @param {number} y
+ */
 function paintGroup(group, x, y) {
     const radius = groupRadius(group.count);
     context.fillStyle = colourOf(group);
@@ -222,10 +301,13 @@ function paintGroup(group, x, y) {
 /**
  * Returns the radius of a shared marker in pixels. It is capped so that the server's maximum of 600 such markers
  * overlap little, even on a small screen.
+ *
+ * @param {number} count
  */
 const groupRadius = (count) =>
     Math.min(9 + 3 * Math.log10(count), Math.sqrt((frame.size[0] * frame.size[1]) / 600) / 2);
 
+/** @param {Thing} thing */
 function labelOf({ id, name, time, value, isSilent }) {
     const title = name ?? id;
     return [
@@ -239,13 +321,16 @@ function labelOf({ id, name, time, value, isSilent }) {
 
 /** Returns the pixel boxes of the buttons and the legend on top of the map, which labels must avoid. */
 const controlBoxes = () =>
-    [...$('viewport').querySelectorAll('#markers, .ol-control, .ol-scale-line')].map(
+    findAll($('viewport'), '#markers, .ol-control, .ol-scale-line').map(
         ({ offsetLeft: x, offsetTop: y, offsetWidth, offsetHeight }) => [x, y, x + offsetWidth, y + offsetHeight],
     );
 
 /**
  * Paints the markers' labels, omitting those that would cover another label or a marker. Fixed sensors get labels only
  * if the map is zoomed in or has few markers.
+ *
+ * @param {{thing: Thing, x: number, y: number}[]} markers
+ * @param {boolean} isCrowded
  */
 function paintLabels(markers, isCrowded) {
     const least = isCrowded ? 3 : frame.resolution < 2.5 || markers.length <= 30 ? 0 : 1;
@@ -260,6 +345,7 @@ function paintLabels(markers, isCrowded) {
         const text = labelOf(thing);
         const width = context.measureText(text).width + 10;
         const boxes = [x + 13, x - 13 - width].map((left) => [left, y - 9, left + width, y + 9]);
+        /** @param {Extent} box */
         const isFree = (box) =>
             box[0] >= 0 && box[2] <= frame.size[0] && !taken.some((other) => ol.extent.intersects(box, other));
         const box = boxes.find(isFree) ?? (thing.id === state.entity && boxes[0]);
@@ -274,6 +360,12 @@ function paintLabels(markers, isCrowded) {
     }
 }
 
+/**
+ * @param {Coordinate[]} points
+ * @param {number} x
+ * @param {number} y
+ * @param {number} lineWidth
+ */
 function trail(points, x, y, lineWidth) {
     Object.assign(context, { globalAlpha: 0.35, lineWidth, lineJoin: 'round', lineCap: 'round' }).beginPath();
     points.forEach((point) => context.lineTo(...toPixel(point)));
@@ -281,7 +373,17 @@ function trail(points, x, y, lineWidth) {
     context.stroke();
 }
 
+/**
+ * @param {number} x
+ * @param {number} y
+ * @param {number} heading
+ * @param {number} scale
+ */
 function arrow(x, y, heading, scale) {
+    /**
+     * @param {number} angle
+     * @param {number} length
+     */
     const corner = (angle, length) =>
         context.lineTo(x + scale * length * Math.cos(heading + angle), y + scale * length * Math.sin(heading + angle));
     context.globalAlpha = 1;
@@ -294,6 +396,12 @@ function arrow(x, y, heading, scale) {
     context.fill();
 }
 
+/**
+ * @param {number} x
+ * @param {number} y
+ * @param {number} radius
+ * @param {number} alpha
+ */
 function disc(x, y, radius, alpha) {
     context.globalAlpha = alpha;
     context.beginPath();
@@ -303,7 +411,7 @@ function disc(x, y, radius, alpha) {
 
 $('field').onchange = () => update({ field: $('field').value });
 $('labels').onchange = () => update({ labels: $('labels').checked ? '1' : '' });
-$('legend').children[1].style.background = `linear-gradient(to right, ${RAMP})`;
+required($('legend').querySelector('i')).style.background = `linear-gradient(to right, ${RAMP})`;
 watch(['view', 'field', 'labels', 'entity'], () => {
     $('labels').checked = state.labels !== '';
     repaint();

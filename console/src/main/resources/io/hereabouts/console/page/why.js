@@ -1,7 +1,11 @@
 // The "Why not?" feature, which explains whether a client would receive a publication, without publishing anything.
 
 import { post } from './api.js';
-import { fill, h, number, pairs } from './dom.js';
+import { fill, h, pairs, valuesOf } from './dom.js';
+import { number } from './values.js';
+
+/** @import { Answer, Explanation, Publication } from '#api' */
+/** @import { EventOf, Properties } from '#elements' */
 
 const MAX_SUBSCRIPTIONS = 25;
 
@@ -19,16 +23,21 @@ const RESULTS = { passed: ['good', 'yes'], failed: ['bad', 'no'], unknown: ['war
 /**
  * Turns a text from the server into a sentence with a period. Only known first words are capitalized, because the text
  * may begin with an id, whose case must not change.
+ *
+ * @param {string} text
  */
 const sentence = (text) =>
     `${text.replace(/^(the|no|none|in|each|checking|stage|edge) /, (word) => word[0].toUpperCase() + word.slice(1))}.`;
 
+/** @param {Explanation['steps'][number]} step */
 function step({ result, text }) {
     const [colour, word] = RESULTS[result];
     return h('li', h(`span.badge.${colour}`, word), sentence(text));
 }
 
+/** @param {Explanation} explanation */
 function checks({ subscription, steps }) {
+    /** @param {Explanation['steps'][number]} step */
     const isInternal = ({ check, result }) => check === 'routing' && result !== 'failed';
     const internal = steps.filter(isInternal);
     return [
@@ -39,6 +48,7 @@ function checks({ subscription, steps }) {
     ];
 }
 
+/** @param {NonNullable<Answer<'post', 'explain'>['deviceRule']>} report */
 function deviceRule({ rule, entity, location, missing }) {
     const values = { 'Device rule': rule, Entity: entity ?? missing.entity, Location: location ?? missing.location };
     return pairs(Object.entries(values));
@@ -46,7 +56,9 @@ function deviceRule({ rule, entity, location, missing }) {
 
 /**
  * Asks the server whether a client would receive a publication, and returns an element with the verdict and the checks.
- * The publication has a `topic`, and may have `payload`, `entity`, `location`, `geofence` and `publisher`.
+ *
+ * @param {string | null} client
+ * @param {Publication} publication
  */
 export async function whyNot(client, publication) {
     if (!client) throw new Error('Subscribe under Live first, to test whether that subscription gets a message.');
@@ -72,14 +84,22 @@ export async function whyNot(client, publication) {
     );
 }
 
-/** Returns a topic name that matches the topic filter, by replacing each wildcard with `test`. */
+/**
+ * Returns a topic name that matches the topic filter, by replacing each wildcard with `test`.
+ *
+ * @param {string} topicFilter
+ */
 export const exampleTopic = (topicFilter) => topicFilter.replace(/^\$share\/[^/]+\//, '').replace(/[+#]/g, 'test');
 
 /**
  * Returns a function that takes a promise of an answer and displays the answer in the element. If the function is
  * called again before the promise resolves, the earlier answer is discarded.
+ *
+ * @param {HTMLElement} element
+ * @returns {(answer: Promise<HTMLElement>) => Promise<void>}
  */
 export function answerIn(element) {
+    /** @type {Promise<HTMLElement>} */
     let newest;
     return async (answer) => {
         newest = answer;
@@ -94,15 +114,29 @@ export function answerIn(element) {
 /**
  * Returns a form that asks whether the given client would receive a message. The default topic name is derived from
  * `topicFilter`.
+ *
+ * @param {string} client
+ * @param {string} [topicFilter]
  */
 export function whyNotForm(client, topicFilter = '') {
     const answer = h('div', { role: 'status' });
+    /**
+     * @param {string} label
+     * @param {string} name
+     * @param {Properties<HTMLInputElement>} [properties]
+     */
     const field = (label, name, properties) => h('label', label, h('input.code', { name, ...properties }));
     const show = answerIn(answer);
+    /** @param {EventOf<HTMLFormElement, 'submit'>} event */
     const onsubmit = (event) => {
         event.preventDefault();
-        const publication = Object.fromEntries([...new FormData(event.target)].filter(([, value]) => value !== ''));
-        show(whyNot(client, publication));
+        const { topic, ...others } = valuesOf(event.currentTarget);
+        show(
+            whyNot(client, {
+                topic,
+                ...Object.fromEntries(Object.entries(others).filter(([, value]) => value !== '')),
+            }),
+        );
     };
     return h(
         'form.stack',

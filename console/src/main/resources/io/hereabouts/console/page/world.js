@@ -1,25 +1,22 @@
 // The World view: the search for entities and the tree of categories. It also reloads the map tiles when the world
 // version changes.
 
-import { get, latest, poll, session } from './api.js';
+import { get, latest, poll, queryString, session } from './api.js';
 import { categoryColour, setShownCategories } from './basemap.js';
-import {
-    categories,
-    childrenOf,
-    hidden,
-    hideParameters,
-    isWithin,
-    setCategories,
-    show,
-    showOnly,
-} from './categories.js';
-import { $, count, fill, h, number, patch } from './dom.js';
+import { categories, childrenOf, hidden, isWithin, setCategories, show, showOnly } from './categories.js';
+import { $, fill, h, patch } from './dom.js';
 import './drawing.js';
 import { inspect, searchResult } from './inspector.js';
 import { fitDegrees, isPlaced, map, tiles } from './map.js';
+import { idsOutsideWorld } from './overview.js';
 import { entityHint } from './picker.js';
+import { worldChanged, worldWritten } from './signals.js';
 import { state, update, watch } from './state.js';
 import { scheme } from './styles.js';
+import { count, messageOf, number } from './values.js';
+
+/** @import { Answer, Entity } from '#api' */
+/** @import { Child } from '#elements' */
 
 /** With at most this many categories, the category tree is initially expanded. */
 const FEW = 20;
@@ -32,17 +29,26 @@ const MAX_FOUND = 1000;
  */
 const MAX_BRANCHES = 500;
 
+/** @type {Set<string>} */
 const toggled = new Set();
+/**
+ * The last summary of the world model. It is undefined before the first request, and null after a failed one.
+ *
+ * @type {Answer<'get', 'world'> | null | undefined}
+ */
 let world;
 
 /** The category and the index of the cluster that "Zoom to" showed last. */
-let zoomed = {};
+let zoomed = { category: '', index: 0 };
 
+/** @param {Error} error */
 const notify = (error) => fill($('map-notice'), error.message);
 
 /**
  * Zooms to the largest cluster of a category's entities. Each further call for the same category zooms to the next
  * cluster.
+ *
+ * @param {string} category
  */
 async function zoomTo(category) {
     const { clusters } = await get('world/clusters', { category });
@@ -60,12 +66,20 @@ async function showFirstView() {
     if (clusters.length && isWanted()) fitDegrees(clusters[0].core);
 }
 
+/**
+ * @param {string} parent
+ * @returns {Child}
+ */
 function branches(parent) {
     const names = childrenOf(parent);
     const more = names.length - MAX_BRANCHES;
     return [names.slice(0, MAX_BRANCHES).map(branch), more > 0 && h('p.hint', `${number(more)} more are not listed.`)];
 }
 
+/**
+ * @param {string} name
+ * @returns {Child}
+ */
 function branch(name) {
     const expanded = toggled.has(name) === categories.size > FEW;
     const checked = !hidden().some((each) => isWithin(name, each));
@@ -112,7 +126,7 @@ function render() {
     setShownCategories(childrenOf('').filter((name) => !hidden().includes(name)));
     // A new URL makes OpenLayers reload the tiles. The world version is in the fragment, so it is not sent to the
     // server.
-    tiles.setUrl(`api/tiles/{z}/{x}/{y}?${new URLSearchParams(hideParameters())}#${world.version}`);
+    tiles.setUrl(`api/tiles/{z}/{x}/{y}?${queryString({ hide: hidden() })}#${world.version}`);
     $('world-size').textContent = count(world.entities, 'entity', 'entities');
     $('show-all').hidden = !state.hide;
     fill(
@@ -128,14 +142,14 @@ function render() {
     );
 }
 
-/** Loads the summary of the world model. If the world version has changed, the map dispatches the event `world`. */
+/** Loads the summary of the world model. If the world version has changed, it emits `worldChanged`. */
 async function load() {
     const before = world;
     try {
         world = await get('world');
     } catch (error) {
         world = null;
-        return patch($('map-notice'), `${error.message} Trying again…`);
+        return patch($('map-notice'), `${messageOf(error)} Trying again…`);
     }
     fill($('map-notice'));
     showFirstView().catch(notify);
@@ -145,19 +159,25 @@ async function load() {
     if (before === null) tiles.refresh();
     render();
     search(PAGE);
-    map.dispatchEvent('world');
+    worldChanged.emit();
 }
 
-/** Returns the ids of matching entities that have published, but are not in the world model. */
+/**
+ * Returns the ids of matching entities that have published, but are not in the world model.
+ *
+ * @param {string} q
+ * @param {AbortSignal} signal
+ */
 async function findVehicles(q, signal) {
     if (!session.permissions.readState) return [];
     // A failure is ignored, so that the world model can be searched while the latest state is unavailable.
     const { list } = await get('overview', { q, limit: PAGE / 2 }, signal).catch(() => ({ list: [] }));
-    return list.filter(({ properties }) => properties.categories.length === 0).map(({ id }) => id);
+    return idsOutsideWorld(list);
 }
 
 const search = latest(
     150,
+    /** @param {number} limit */
     async (signal, limit) => {
         const q = $('search').value.trim();
         if (!q) return fill($('found'));
@@ -190,8 +210,12 @@ $('show-all').onclick = () => {
     $('categories').querySelector('input')?.focus();
 };
 
-/** Opens the card of an entity that the user has saved, and shows its category if the map hides the entity. */
-function showSaved({ entity }) {
+/**
+ * Opens the card of an entity that the user has saved, and shows its category if the map hides the entity.
+ *
+ * @param {Entity | null} entity
+ */
+function showSaved(entity) {
     if (!entity) return;
     if (entity.categories.every((name) => hidden().some((each) => isWithin(name, each))))
         show(entity.categories[0], true);
@@ -212,8 +236,8 @@ if (session.permissions.readWorld) {
     watch(['view'], () => showFirstView().catch(notify));
     scheme.addEventListener('change', render);
     const refresh = poll(3000, load);
-    map.on('saved', refresh);
-    map.on('saved', showSaved);
+    worldWritten.listen(refresh);
+    worldWritten.listen(showSaved);
 } else {
     $('search').disabled = true;
     $('live-without-world').hidden = false;

@@ -1,0 +1,55 @@
+// Prepares requests to `api/overview`, and turns its responses into texts.
+
+import { fieldsOf } from './readings.js';
+import { number, required } from './values.js';
+
+/** @import { Overview, Payload, StateFeature } from '#api' */
+
+/** The lag in records up to which no warning is shown. A lag of up to five records for each entity is tolerated too. */
+const MAX_LAG = 1000;
+
+/**
+ * Returns the parameter `bbox` for a part of the map. The map repeats the world, so its longitudes can exceed ±180°.
+ *
+ * @param {number[]} box west, south, east and north in degrees
+ */
+export function bboxParameter([west, south, east, north]) {
+    /** @param {number} lon */
+    const wrap = (lon) => lon - 360 * Math.round(lon / 360);
+    const box = east - west >= 360 ? [-180, south, 180, north] : [wrap(west), south, wrap(east), north];
+    return box.map((degrees) => degrees.toFixed(6)).join();
+}
+
+/**
+ * Returns the first fields of a payload as one line. Ids and timestamps are omitted, because the list row already shows
+ * them.
+ *
+ * @param {string} id
+ * @param {Payload} payload
+ */
+export const payloadSummary = (id, payload) =>
+    fieldsOf(payload)
+        .filter(([field, value]) => !(/id$/i.test(field) && id.endsWith(`${value}`)))
+        .filter(([, value]) => !/^\d{4}-\d\d-\d\dT/.test(`${value}`))
+        .slice(0, 6)
+        .map(([field, value]) => `${field} ${typeof value === 'number' ? +value.toPrecision(7) : value}`)
+        .join(' · ');
+
+/**
+ * Returns the warning to show above the list, or false if there is none.
+ *
+ * @param {Overview} overview
+ */
+export function warningOf({ entities, behind, warnings }) {
+    const isLagging = (behind.records ?? 0) > Math.max(MAX_LAG, 5 * entities);
+    const all = [...warnings, ...(isLagging ? [`the state is ${number(behind.records)} records behind`] : [])];
+    return all.length > 0 && all.join('; ');
+}
+
+/**
+ * Returns the ids of the listed entities that are not in the world model.
+ *
+ * @param {StateFeature[]} list
+ */
+export const idsOutsideWorld = (list) =>
+    list.filter(({ properties }) => required(properties.categories).length === 0).map(({ id }) => id);
