@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { history, location, navigate } from './window.js';
+import { replace, state, subscription, update, userProperties, watch } from '#page/state.js';
+import { isPlainObject } from '#page/values.js';
+
+const loaded = { ...state };
+
+describe('state.js', () => {
+    it('should restore the state from a link, but not start its subscription', () => {
+        assert.deepEqual([loaded.view, loaded.topic, loaded.qos, loaded.live], ['live', 'linked', '1', '']);
+    });
+
+    it('should end the running subscription when a link changes it', async () => {
+        update({ live: '1' });
+        await navigate(() => (location.hash = '#view=live&topic=changed&live=1'));
+        assert.deepEqual([state.topic, state.live], ['changed', '']);
+    });
+
+    it('should undo the choice of an entity with Back, and keep the subscription running', async () => {
+        update({ entity: 'bus/7', live: '1' });
+        await navigate(() => history.back());
+        assert.deepEqual([state.entity, state.live], ['', '1']);
+    });
+
+    it('should write neither defaults nor the running subscription to the URL', () => {
+        update({ view: 'build', topic: '#', live: '1' });
+        assert.equal(location.hash, '#view=build');
+    });
+
+    it('should call a listener at once, and then only if one of its keys changes', () => {
+        const seen = [];
+        watch(['field'], () => seen.push(state.field));
+        replace({ field: 'speed' });
+        replace({ field: 'speed', labels: '' });
+        assert.deepEqual(seen, ['', 'speed']);
+    });
+
+    it('should send every user property as a string', () => {
+        replace({ json: '{"neighborhood": {"stages": []}, "dwell": 60, "detect": "dwell"}' });
+        assert.deepEqual(userProperties(), { neighborhood: '{"stages":[]}', dwell: '60', detect: 'dwell' });
+    });
+
+    it('should treat the JSON of a link as untrusted', () => {
+        replace({ json: '{"neighborhood": {"stages": [{"categories": [{"innerHTML": "<img>"}]}]}}' });
+        assert.equal(isPlainObject(subscription().neighborhood.stages[0].categories[0]), false);
+        replace({ json: '{broken' });
+        assert.deepEqual(subscription(), {});
+    });
+});

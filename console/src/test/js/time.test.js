@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { age, clock, now, synchronize } from '#page/time.js';
+
+const NOON = new Date(2026, 4, 4, 12).getTime();
+
+function stopClock(test, skew = 0) {
+    test.mock.method(Date, 'now', () => NOON);
+    synchronize(new Date(NOON + skew).toUTCString());
+}
+
+describe('time.js', () => {
+    it("should follow the server's clock only if it differs by more than 3 s", (test) => {
+        stopClock(test, 3000);
+        assert.equal(now(), NOON);
+        synchronize(new Date(NOON - 60_000).toUTCString());
+        assert.equal(now(), NOON - 60_000);
+        synchronize(null);
+        assert.equal(now(), NOON);
+    });
+
+    it('should give an age in its largest unit, and never a negative one', (test) => {
+        stopClock(test);
+        const ages = [-5, 59, 60, 7_199, 86_400, 64e6].map((seconds) => age(NOON - 1000 * seconds).replace(/\s/, ' '));
+        assert.deepEqual(ages, ['0 s', '59 s', '1 min', '1 h', '1 d', '2 y']);
+    });
+
+    it('should add the date to a time unless it is today', (test) => {
+        stopClock(test);
+        assert.equal(clock(NOON), '12:00:00');
+        assert.match(clock(new Date(2020, 4, 4, 12).toISOString()), /^4 May 2020.*12:00:00$/);
+        assert.equal(clock('soon'), 'an unknown time');
+    });
+});
