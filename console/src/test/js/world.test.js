@@ -104,6 +104,10 @@ describe('choices.js', () => {
         assert.deepEqual(order(100), ['zone', 'a', 'b', 'c', 'd']);
     });
 
+    it('should show no tooltip for a position, which has no id', () => {
+        assert.equal(choices([{ name: 'This place', category: '13.4, 52.5' }], () => {}).firstChild.title, '');
+    });
+
     it('should report the id of the entity that the user has chosen', () => {
         const chosen = [];
         choices([zone, ...points], (id) => chosen.push(id)).children[1].click();

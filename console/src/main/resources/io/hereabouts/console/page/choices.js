@@ -32,7 +32,7 @@ export const choices = (entities, chosen) =>
     h(
         'div.list.choices',
         entities.map(({ id, name, category }) =>
-            h('button.item', { title: `${id}`, onclick: () => chosen(id) }, name ?? id, h('span.hint', category)),
+            h('button.item', { title: id ?? '', onclick: () => chosen(id) }, name ?? id, h('span.hint', category)),
         ),
     );
 
