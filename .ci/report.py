@@ -52,7 +52,9 @@ def follow(log):
 def show_failures(report, failures):
     for case, failure in failures:
         print(f"\nFAILED {case.get('classname')} {case.get('name')}")
-        trace = (failure.text or failure.get("message") or "").splitlines()
+        text = failure.text or failure.get("message") or ""
+        # After this line, Node.js only repeats the message.
+        trace = text.split("code: 'ERR_TEST_FAILURE'")[0].splitlines()
         show([line for line in trace if not FRAMEWORK_FRAME.match(line)][:MAX_TRACE_LINES])
     output = report.with_name(report.stem[len("TEST-"):] + "-output.txt")
     if output.exists() and output.stat().st_size:
@@ -75,7 +77,9 @@ def main(log_file):
     modules = [pom.parent for pattern in ("*/pom.xml", "*/*/pom.xml") for pom in Path().glob(pattern)]
     reports = sorted(report for module in modules for report in module.glob("target/*-reports/TEST-*.xml"))
     suites = {report: ElementTree.parse(report).getroot() for report in reports}
-    seconds = sorted(((float(suite.get("time")), suite.get("name")) for suite in suites.values()), reverse=True)
+    # A report of Maven has one element "testsuite", and the report of Node.js has several.
+    classes = [each for suite in suites.values() for each in suite.iter("testsuite")]
+    seconds = sorted(((float(each.get("time")), each.get("name")) for each in classes), reverse=True)
     if seconds:
         print("\nSlowest classes:")
         show("%6.1f s  %s" % each for each in seconds[:10])

@@ -33,3 +33,25 @@ updates:
     directory: /tests/system/src/test/clients
     schedule:
       interval: weekly
+
+  - package-ecosystem: npm
+    directory: /console
+    schedule:
+      interval: weekly
+    groups:
+      tools:
+        update-types: [minor, patch]
+    ignore:
+      # These packages supply only types, and must have the versions of the WebJars in pom.xml.
+      - dependency-name: ol
+      - dependency-name: uplot
+      # Newer major versions do not run on Debian 12's Node.js 18.
+      - dependency-name: eslint
+        update-types: ["version-update:semver-major"]
+      - dependency-name: "@eslint/js"
+        update-types: ["version-update:semver-major"]
+      - dependency-name: jsdom
+        update-types: ["version-update:semver-major"]
+      # openapi-typescript needs TypeScript 5.
+      - dependency-name: typescript
+        update-types: ["version-update:semver-major"]
