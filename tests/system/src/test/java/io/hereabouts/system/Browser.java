@@ -76,11 +76,14 @@ public final class Browser implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException(names[0] + " is not on the PATH: install it"));
     }
 
-    /** Loads the page afresh, without a login. */
+    /** Loads the page afresh. */
     void open(URI console) {
         driver.get("about:blank");
-        driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
         driver.get(console + "#map=" + ZOOM + "_0_0");
+    }
+
+    void deleteCookies() {
+        driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
     }
 
     /** Follows a link. If the link differs from the current URL only in its fragment, the page is not reloaded. */
@@ -176,8 +179,13 @@ public final class Browser implements AutoCloseable {
     void sees(double lon, double lat, String rgb) {
         eventually(() -> {
             Point at = pixel(lon, lat);
-            BufferedImage screen = ImageIO.read(new ByteArrayInputStream(driver.getScreenshotAs(OutputType.BYTES)));
-            assertThat("#%06x".formatted(screen.getRGB(at.x, at.y) & 0xFFFFFF)).isEqualTo(rgb);
+            // Only this pixel is captured, because encoding and decoding the whole window is slow.
+            Map<String, Object> clip = Map.of("x", at.x, "y", at.y, "width", 1, "height", 1, "scale", 1);
+            Object png = driver.executeCdpCommand("Page.captureScreenshot", Map.of("clip", clip))
+                    .get("data");
+            BufferedImage pixel =
+                    ImageIO.read(new ByteArrayInputStream(OutputType.BYTES.convertFromBase64Png(String.valueOf(png))));
+            assertThat("#%06x".formatted(pixel.getRGB(0, 0) & 0xFFFFFF)).isEqualTo(rgb);
         });
     }
 

@@ -42,7 +42,8 @@ import org.openqa.selenium.Keys;
 
 /**
  * Tests the console's page in a browser. The world has a zone, a road through it, one sensor near the road and one far
- * from it.
+ * from it. All tests share the stack, the browser and its login. The page's rules have unit tests in {@code
+ * console/src/test/js}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsolePageIT {
@@ -60,6 +61,7 @@ class ConsolePageIT {
     private Browser browser;
     private URI url;
     private int port;
+    private String loggedIn = "";
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
@@ -120,7 +122,7 @@ class ConsolePageIT {
 
     @Test
     void shouldBuildTwoStagesByClickingAndShowWhatIsPublishedInThem() {
-        logIn("admin", "Build");
+        openAs("admin", "Build");
         browser.sees(0.02, -0.005, ROAD);
         browser.press("#form", "Add stage");
         browser.click(0, 0.005);
@@ -152,29 +154,8 @@ class ConsolePageIT {
 
     @Test
     @Tag("slow")
-    void shouldBuildAStageWithAFilterAndWithoutReferences() {
-        logIn("admin", "Build");
-        browser.sees(0.02, -0.005, ROAD);
-        browser.press("#form", "Add stage");
-        addCategory("#stage-0", "sensor");
-        browser.sees("#stage-0", "2 entities");
-
-        browser.type("#stage-0 input.code", "id.endsWith('far')");
-
-        browser.sees("#stage-0", "1 entity");
-        browser.sees(0.015, 0.005, STAGE_0);
-
-        browser.type("#stage-0 [aria-label='Add a reference']", "ZONE", Keys.ENTER);
-
-        browser.sees("#stage-0", "zone/1", "0 entities");
-        // Errors from the API are expected, because it refuses the incomplete expression while that is being typed.
-        assertThat(browser.errors()).allMatch(error -> error.contains("api/"));
-    }
-
-    @Test
-    @Tag("slow")
     void shouldDrawAGeofenceAndShowAVehicleEnterIt() {
-        logIn("admin", "Build");
+        openAs("admin", "Build");
         browser.press("#geofence", "Circle");
         browser.click(0.01, -0.02);
         browser.point(0.0157, -0.02);
@@ -197,14 +178,26 @@ class ConsolePageIT {
 
     @Test
     @Tag("slow")
-    void shouldFollowTheJsonAndCopyACommandThatRuns() {
-        logIn("admin", "Build");
+    void shouldFollowTheJsonAndTheFormAndCopyACommandThatRuns() {
+        openAs("admin", "Build");
+        browser.follow(url + "#view=build&map=14_10_20");
         browser.type("#json", "{\"stages\": [{\"references\": [\"zone/9\"], \"categories\": [\"road\"]}]}");
         browser.sees("#editor .wrong", "references");
         browser.sees("#stage-0 .error:not(:empty)", "zone/9");
-        browser.type("#json", "{\"stages\": [{\"references\": [\"zone/1\"], \"categories\": [\"road\"]}]}");
-        browser.sees(0.02, -0.005, STAGE_0);
-        assertThat(browser.errors()).allMatch(error -> error.contains("status of 422"));
+        browser.type("#json", "{\"stages\": [{\"categories\": [\"sensor\"]}]}");
+        browser.sees("#stage-0", "2 entities");
+        browser.type("#stage-0 input.code", "id.endsWith('far')");
+        browser.sees("#stage-0", "1 entity");
+
+        // Only a paste moves the map to the result.
+        browser.hasUrlWith("map=14_10_20");
+        browser.pasteAgain("#json");
+        browser.hasUrlWith("map=17_0.015_0.005");
+
+        browser.type("#stage-0 [aria-label='Add a reference']", "ZONE", Keys.ENTER);
+        browser.sees("#stage-0", "zone/1", "0 entities");
+        // The API has refused the unknown zone, and the incomplete expression while that was being typed.
+        assertThat(browser.errors()).allMatch(error -> error.contains("api/"));
 
         browser.press("#client", "mosquitto_sub");
         assertThat(Command.run(
@@ -216,22 +209,8 @@ class ConsolePageIT {
 
     @Test
     @Tag("slow")
-    void shouldMoveTheMapToAPastedDescriptorButNotToATypedOne() {
-        logIn("admin", "Build");
-        browser.follow(url + "#view=build&map=14_10_20");
-        browser.type("#json", "{\"stages\": [{\"categories\": [\"sign\"]}]}");
-        browser.sees("#stage-0", "1 entity");
-        browser.hasUrlWith("map=14_10_20");
-
-        browser.pasteAgain("#json");
-
-        browser.hasUrlWith("map=17_0.015_0.015");
-    }
-
-    @Test
-    @Tag("slow")
     void shouldSwitchCategoriesAndInspectByKeyboard() {
-        logIn("admin", "World");
+        openAs("admin", "World");
         browser.sees(0.02, -0.005, ROAD);
         browser.find("#map").sendKeys(Keys.ENTER);
         browser.sees("#inspector h2", "zone/1");
@@ -246,7 +225,7 @@ class ConsolePageIT {
     void shouldShowTheLatestStateWithoutASubscriptionAndKeepTheCardCurrent() {
         String payload = "{\"speed\": 57, \"door\": {\"state\": \"" + MARKUP + "\"}}";
         fix("van/1", "POINT (0.02 0.02)", "2026-05-04T12:00:00Z", payload);
-        logIn("admin", "Now");
+        openAs("admin", "Now");
         browser.sees(0.02, 0.02, Browser.VEHICLE);
         browser.type("#now-search", "VAN/1");
         browser.press("#now-list", "van/1");
@@ -269,7 +248,7 @@ class ConsolePageIT {
     void shouldListARetainedMessageWithItsOwnTime() {
         mosquittoPub(
                 "-r", "-t", "old/1", "-m", "5", "-D", "publish", "user-property", "event-time", "2020-05-04T12:00:00Z");
-        logIn("admin", "Live");
+        openAs("admin", "Live");
         browser.type("#topic", "old/#", Keys.ENTER);
         browser.sees("#messages", "old/1", "retained", "May 2020");
         mosquittoPub("-r", "-t", "old/1", "-n");
@@ -278,7 +257,7 @@ class ConsolePageIT {
     @Test
     @Tag("slow")
     void shouldLetANeighborhoodFollowWhatIsDrawnReshapedAndDeleted() {
-        logIn("admin", "World");
+        openAs("admin", "World");
         browser.press("#draw", "Polygon");
         browser.click(0.02, 0);
         browser.click(0.03, 0);
@@ -330,7 +309,7 @@ class ConsolePageIT {
 
     @Test
     void shouldShowMarkupAsText() {
-        logIn("admin", "World");
+        openAs("admin", "World");
         browser.type("#search", "img");
         browser.press("#found", "<img");
         browser.sees("#inspector", MARKUP, "note " + MARKUP);
@@ -343,19 +322,10 @@ class ConsolePageIT {
     }
 
     @Test
-    @Tag("slow")
-    void shouldNotLetTheJsonOfALinkSetPropertiesOfElements() {
-        logIn("admin", "Build");
-        browser.type(
-                "#json", "{\"stages\": [{\"categories\": [{\"innerHTML\": \"" + MARKUP + "\"}], \"moving\": true}]}");
-        browser.sees("#stage-0 .chip", "[object Object]");
-    }
-
-    @Test
-    @Tag("slow")
     void shouldSubscribeByALinkOnlyAfterAClick() {
-        logIn("admin", "Live");
+        openAs("admin", "Live");
         browser.follow("about:blank");
+        // The first link loads the page, and the second link changes only the fragment.
         for (String topic : List.of("loaded", "changed")) {
             browser.follow(url + "#view=live&live=1&field=" + topic + "&topic=" + topic);
             browser.sees("#field", topic);
@@ -374,7 +344,7 @@ class ConsolePageIT {
                 .build()
                 .connect());
         client.subscribe("public/news", MqttQos.AT_LEAST_ONCE);
-        logIn("admin", "Operations");
+        openAs("admin", "Operations");
         browser.sees("#edges .good", "ready");
         browser.type("#client-search", "img");
         browser.press("#clients", "<img");
@@ -393,7 +363,7 @@ class ConsolePageIT {
     @Test
     @Tag("slow")
     void shouldSayWhatAUserLacks() {
-        logIn("guest", "Operations");
+        openAs("guest", "Operations");
         browser.sees("#operations", "permission administer");
         browser.press("nav", "Live");
         browser.press("#subscription", "Subscribe");
@@ -402,9 +372,16 @@ class ConsolePageIT {
         assertThat(browser.errors()).singleElement().asString().contains("api/live", "403");
     }
 
-    private void logIn(String user, String view) {
-        browser.open(url);
-        browser.type("[name=user]", user, Keys.TAB, "secret", Keys.ENTER);
+    /** Loads the page afresh. It logs in only if the previous test had another user, because that loads it twice. */
+    private void openAs(String user, String view) {
+        if (user.equals(loggedIn)) {
+            browser.open(url);
+        } else {
+            browser.deleteCookies();
+            browser.open(url);
+            browser.type("[name=user]", user, Keys.TAB, "secret", Keys.ENTER);
+            loggedIn = user;
+        }
         browser.press("nav", view);
     }
 
