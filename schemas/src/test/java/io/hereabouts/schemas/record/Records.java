@@ -34,7 +34,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -47,9 +46,9 @@ final class Records {
 
     /** Returns the current schema ids for which records can be generated. */
     static IntStream kinds() {
-        return IntStream.rangeClosed(SchemaIds.PUBLICATION, SchemaIds.EDGE_CHECKPOINT)
-                .map(id -> SchemaIds.currentId(
-                        Objects.requireNonNull(SchemaIds.all().get(id))));
+        IntStream oldest = SchemaIds.all().headMap(SchemaIds.EDGE_CHECKPOINT + 1).values().stream()
+                .mapToInt(SchemaIds::currentId);
+        return IntStream.concat(oldest, IntStream.of(SchemaIds.SESSION_CURSOR));
     }
 
     static SpecificRecord random(SplittableRandom r, int kind) {
