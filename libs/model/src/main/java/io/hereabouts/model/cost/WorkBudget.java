@@ -10,7 +10,6 @@ package io.hereabouts.model.cost;
 @FunctionalInterface
 public interface WorkBudget {
 
-    /** A budget that accepts any amount of work. */
     WorkBudget UNLIMITED = steps -> {};
 
     /**

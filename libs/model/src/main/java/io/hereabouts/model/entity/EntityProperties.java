@@ -32,7 +32,6 @@ public record EntityProperties(Map<String, String> values) {
      */
     public static final String CATEGORIES = "categories";
 
-    /** The empty set of properties. */
     public static final EntityProperties NONE = new EntityProperties(Map.of());
 
     private static final int MAX_PROPERTIES = 256;

@@ -30,7 +30,6 @@ public record PhysicalEntity(
         categories = java.util.Collections.unmodifiableSortedSet(new TreeSet<>(categories));
     }
 
-    /** Creates an entity without properties. */
     public PhysicalEntity(EntityId id, Geometry geometry, SortedSet<Category> categories) {
         this(id, geometry, categories, EntityProperties.NONE);
     }

@@ -49,7 +49,6 @@ public final class LocationIndex<T> {
         }
     }
 
-    /** Returns the location of a value, or null if the value is not in the index. */
     public @Nullable Location get(T value) {
         Entry<T> entry = byValue.get(value);
         return entry == null ? null : entry.location();

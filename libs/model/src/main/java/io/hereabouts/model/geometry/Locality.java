@@ -27,7 +27,6 @@ public record Locality(boolean bounded, double metres, boolean elsewhere) {
      */
     private static final double MIN_DISTANCE = 0.001;
 
-    /** Computes the locality of a condition. */
     public static Locality of(Condition condition) {
         Ranges ranges = condition.accept(RANGES);
         if (ranges.canBeTrue() < UNBOUNDED) {

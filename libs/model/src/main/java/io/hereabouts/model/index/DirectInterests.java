@@ -94,7 +94,6 @@ public final class DirectInterests {
         }
     }
 
-    /** Returns the number of interests. */
     public long size() {
         return plain.get() + inRegions.get();
     }

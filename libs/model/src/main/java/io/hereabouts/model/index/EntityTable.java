@@ -165,7 +165,6 @@ final class EntityTable {
         }
     }
 
-    /** Returns the number of entities in the table. */
     int size() {
         return live;
     }

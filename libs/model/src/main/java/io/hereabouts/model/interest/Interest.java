@@ -19,7 +19,6 @@ public record Interest(NeighborhoodId neighborhood, TopicFilter topicFilter, Sha
         this(neighborhood, topicFilter, ShareName.NONE, edge);
     }
 
-    /** Returns whether this interest belongs to a shared subscription group. */
     public boolean isShared() {
         return !share.isNone();
     }

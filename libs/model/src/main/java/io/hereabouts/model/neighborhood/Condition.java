@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** A Boolean expression over spatial relations between one candidate and one reference. Immutable. */
 public sealed interface Condition {
 
-    /** Calls the visitor's method for this kind of condition, and returns its result. */
     <R> R accept(Visitor<R> visitor);
 
     /** The default condition, for a stage without {@code where}. */
@@ -26,7 +25,6 @@ public sealed interface Condition {
         }
     }
 
-    /** A condition that is true if all of its operands are true. */
     record And(List<Condition> all) implements Condition {
         public And {
             all = List.copyOf(all);
@@ -38,7 +36,6 @@ public sealed interface Condition {
         }
     }
 
-    /** A condition that is true if at least one of its operands is true. */
     record Or(List<Condition> any) implements Condition {
         public Or {
             any = List.copyOf(any);
@@ -50,7 +47,6 @@ public sealed interface Condition {
         }
     }
 
-    /** A condition that is true if its operand is false. */
     record Not(Condition negated) implements Condition {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -58,7 +54,6 @@ public sealed interface Condition {
         }
     }
 
-    /** An operation on conditions, with one method for each kind of condition. */
     interface Visitor<R> {
         R related(Related related);
 

@@ -64,7 +64,6 @@ public record NeighborhoodId(String value) implements Comparable<NeighborhoodId>
         return new NeighborhoodId(Sha256.hex(canonicalText).substring(0, DIGITS));
     }
 
-    /** Returns the id of the region with this handle. */
     public static NeighborhoodId ofRegion(long handle) {
         return new NeighborhoodId(HexFormat.of().toHexDigits(handle) + REGION_TAIL);
     }
@@ -82,7 +81,6 @@ public record NeighborhoodId(String value) implements Comparable<NeighborhoodId>
         return !isEverywhere() && !isRegion();
     }
 
-    /** Returns whether this is {@link #EVERYWHERE}, the pseudo-neighborhood of plain subscriptions. */
     public boolean isEverywhere() {
         return value.equals("*");
     }

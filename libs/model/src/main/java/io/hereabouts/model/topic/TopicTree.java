@@ -26,7 +26,6 @@ public final class TopicTree<V> {
     private final Node<V> root = new Node<>();
     private long bytes;
 
-    /** Returns the value of a topic filter. If the filter has no value yet, stores and returns a new one. */
     public V computeIfAbsent(TopicFilter filter, Supplier<V> create) {
         Node<V> node = root;
         for (String level : levels(filter)) {
