@@ -36,7 +36,6 @@ public record ChangeSet(Map<EntityId, PhysicalEntity> upserts, Set<EntityId> del
         return builder.build();
     }
 
-    /** Returns a change set that deletes the entities with the given ids. */
     public static ChangeSet delete(Collection<EntityId> ids) {
         return new ChangeSet(Map.of(), Set.copyOf(ids));
     }

@@ -11,7 +11,6 @@ public final class UnresolvableException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    /** The causes for which a descriptor cannot be resolved. */
     public enum Reason {
         /** A reference names an entity that is not in the world model. */
         UNKNOWN_REFERENCE,
@@ -56,7 +55,6 @@ public final class UnresolvableException extends Exception {
                         + " geofence AROUND");
     }
 
-    /** Returns the exception for a neighborhood that has more entities than {@code limits} allow. */
     public static UnresolvableException tooManyEntities(long entities, ResolutionLimits limits) {
         return new UnresolvableException(
                 Reason.TOO_MANY_ENTITIES,
@@ -76,7 +74,6 @@ public final class UnresolvableException extends Exception {
                 "the geometries of " + references + " references take too much memory, expected fewer or simpler ones");
     }
 
-    /** Returns the exception for a resolution that took longer than {@code limits} allow. */
     public static UnresolvableException tooSlow(ResolutionLimits limits) {
         return new UnresolvableException(
                 Reason.TOO_SLOW,

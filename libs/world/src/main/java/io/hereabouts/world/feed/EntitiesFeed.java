@@ -156,7 +156,6 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         return applied >= position;
     }
 
-    /** Returns the current version of the world model that this feed updates. */
     public long worldVersion() {
         return world.version();
     }

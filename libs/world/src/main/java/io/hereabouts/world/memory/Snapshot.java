@@ -41,7 +41,6 @@ final class Snapshot implements WorldView<RuntimeException> {
         this.byCategory = byCategory;
     }
 
-    /** Returns a new snapshot with the change set applied and the given version. */
     Snapshot with(ChangeSet changes, long version) {
         Map<EntityId, PhysicalEntity> ids = new HashMap<>(byId);
         Map<Category, Change> changed = new HashMap<>();

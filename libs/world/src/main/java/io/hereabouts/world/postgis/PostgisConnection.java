@@ -44,7 +44,6 @@ public record PostgisConnection(String url, String user, String password, int co
         return new PostgisConnection(url, user, password, DEFAULT_CONNECTIONS, DEFAULT_CONNECT_TIMEOUT);
     }
 
-    /** Returns a copy of these settings with a different size of the connection pool. */
     public PostgisConnection withConnections(int most) {
         return new PostgisConnection(url, user, password, most, connectTimeout);
     }
