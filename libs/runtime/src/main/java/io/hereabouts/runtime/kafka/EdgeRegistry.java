@@ -157,7 +157,6 @@ public final class EdgeRegistry {
         return Map.copyOf(leases);
     }
 
-    /** Returns the lease of an edge, or null if the edge has no lease. */
     public @Nullable Lease lease(EdgeId edge) {
         return leases.get(edge);
     }

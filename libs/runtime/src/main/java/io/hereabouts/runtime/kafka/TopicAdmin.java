@@ -227,7 +227,6 @@ public final class TopicAdmin implements AutoCloseable {
         return settings;
     }
 
-    /** Returns the number of partitions of a Kafka topic, or empty if the Kafka topic does not exist. */
     public Optional<Integer> partitionsOf(String topic) throws InterruptedException, ExecutionException {
         return partitionsOf(admin, topic);
     }

@@ -2,7 +2,6 @@ package io.hereabouts.runtime.ops;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Creates daemon threads, which do not keep the JVM alive. */
 public final class DaemonThreads {
 
     private DaemonThreads() {}

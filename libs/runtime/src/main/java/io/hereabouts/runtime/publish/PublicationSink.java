@@ -36,7 +36,6 @@ public interface PublicationSink extends AutoCloseable {
     /** Blocks until every publication that was sent has been acknowledged or rejected. */
     void flush() throws SinkFailedException, InterruptedException;
 
-    /** Returns the number of publications that have been acknowledged so far. */
     long acknowledged();
 
     /**

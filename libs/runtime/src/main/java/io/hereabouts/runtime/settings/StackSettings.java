@@ -53,7 +53,6 @@ public interface StackSettings {
 
     Console console();
 
-    /** The settings for connecting to Kafka. */
     interface Kafka {
         /** The Kafka brokers as {@code host:port,…}. If absent, the embedded broker on this machine is used. */
         Optional<String> bootstrapServers();
@@ -76,7 +75,6 @@ public interface StackSettings {
         Map<String, String> settings();
     }
 
-    /** The settings for the Kafka topics of Hereabouts. */
     interface Topics {
         /** The prefix of the names of all Kafka topics. */
         @WithDefault("hereabouts.")
@@ -144,7 +142,6 @@ public interface StackSettings {
         SECURE_WEBSOCKET
     }
 
-    /** The settings for MQTT over WebSocket. */
     interface Websocket {
         @WithDefault("8000")
         int port();
@@ -492,7 +489,6 @@ public interface StackSettings {
         int port();
     }
 
-    /** The settings of the web console and its HTTP API. */
     interface Console {
         @WithDefault("127.0.0.1")
         String host();
@@ -526,7 +522,6 @@ public interface StackSettings {
         Optional<String> backgroundAttribution();
     }
 
-    /** The kinds of store for the world model. */
     enum Kind {
         MEMORY,
         POSTGIS

@@ -317,7 +317,6 @@ public final class StrictObject {
         return new LinkedHashSet<>(texts(key));
     }
 
-    /** Returns the object that is the value of a key. */
     public Optional<StrictObject> object(String key) {
         return Optional.ofNullable(get(key)).flatMap(found -> child(key, found));
     }
@@ -339,7 +338,6 @@ public final class StrictObject {
         return all;
     }
 
-    /** Returns the objects in the list under a key. */
     public List<StrictObject> list(String key) {
         JsonNode found = get(key);
         List<StrictObject> all = new ArrayList<>();
@@ -356,7 +354,6 @@ public final class StrictObject {
         return all;
     }
 
-    /** Returns this object as JSON. */
     public String json() {
         return String.valueOf(node);
     }
