@@ -26,7 +26,6 @@ public final class ContentFilter {
     /** The maximum length of an expression, in characters. */
     public static final int MAX_LENGTH = Language.MAX_LENGTH;
 
-    /** The result of evaluating an expression on a message. */
     public enum Verdict {
         TRUE,
         FALSE,

@@ -62,7 +62,6 @@ public final class EntityFilter {
         return LANGUAGE.describeOperands(expression, name -> Optional.ofNullable(variables.get(name)));
     }
 
-    /** Returns the names of the properties whose values the filter reads. */
     public Set<String> propertiesRead() {
         return compiled.propertiesRead();
     }

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EpochVersionHeaders {
 
-    /** The name of the header that carries the ownership epoch. */
     public static final String EPOCH = "epoch";
 
     public static final String VERSION = "version";

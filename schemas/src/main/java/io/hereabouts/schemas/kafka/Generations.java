@@ -104,7 +104,6 @@ public record Generations(Generation current, Optional<Generation> next, boolean
         return new RecordHeaders().add(HIGHEST, String.valueOf(highest).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Decodes the state from the value and the headers of its Kafka record. */
     public static Generations parse(byte[] value, Headers headers) throws UndecodableException {
         PartitionExpansionState state = Framing.decode(value, PartitionExpansionState.class);
         Header highest = headers.lastHeader(HIGHEST);

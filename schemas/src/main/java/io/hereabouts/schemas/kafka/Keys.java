@@ -148,7 +148,6 @@ public final class Keys {
         return FORGET_PREFIX.clone();
     }
 
-    /** Returns whether this is the key of a {@linkplain #forgetPrefix() request to forget entities by prefix}. */
     public static boolean isForgetPrefix(byte[] key) {
         return Arrays.equals(key, FORGET_PREFIX);
     }

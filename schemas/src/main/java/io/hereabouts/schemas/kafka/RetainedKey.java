@@ -26,7 +26,6 @@ public record RetainedKey(String topic, String entity) {
         entity = Keys.isEntity(entity) ? entity : Keys.withoutEntity(topic);
     }
 
-    /** Encodes this key for a Kafka record. */
     public byte[] bytes() {
         return (topic + SEPARATOR + entity).getBytes(StandardCharsets.UTF_8);
     }

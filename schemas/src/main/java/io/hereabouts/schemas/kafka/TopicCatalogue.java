@@ -419,7 +419,6 @@ public record TopicCatalogue(
             return tuning;
         }
 
-        /** Returns a specification of the same Kafka topic with other settings. */
         public TopicSpec with(Map<String, String> other) {
             return new TopicSpec(name, partitions, other);
         }

@@ -13,7 +13,6 @@ public final class ReplayedProperty {
 
     private ReplayedProperty() {}
 
-    /** Returns the user property that marks a publication as replayed. */
     public static UserProperty mark(UserPropertyNames names) {
         return new UserProperty(names.replayed(), TRUE);
     }

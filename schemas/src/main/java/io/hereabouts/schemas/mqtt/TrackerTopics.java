@@ -23,7 +23,6 @@ public final class TrackerTopics {
 
     private TrackerTopics() {}
 
-    /** Returns whether this is the topic name of one of the tracker's events. */
     public static boolean isEvent(String topic) {
         return topic.startsWith(EVENTS);
     }
