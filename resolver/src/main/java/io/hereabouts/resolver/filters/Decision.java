@@ -41,7 +41,6 @@ record Decision(
         statuses = List.copyOf(statuses);
     }
 
-    /** Returns a decision whose only action is to refuse the request. */
     static Decision refused(Request request, Refusal refusal) {
         return new Decision(List.of(), List.of(Reply.refused(request, refusal)), List.of(), List.of(), List.of());
     }

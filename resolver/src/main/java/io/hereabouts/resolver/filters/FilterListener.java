@@ -23,12 +23,10 @@ interface FilterListener {
             int total,
             long worldVersion);
 
-    /** Called for the tombstone of a slice. */
     void sliceDeleted(int partition, NeighborhoodId neighborhood, EpochVersion epochVersion);
 
     /** Called for a record that adds an interest to a partition, or writes the interest again. */
     void interestPut(int partition, Interest interest, EpochVersion epochVersion);
 
-    /** Called for the tombstone of an interest. */
     void interestDeleted(int partition, Interest interest, EpochVersion epochVersion);
 }

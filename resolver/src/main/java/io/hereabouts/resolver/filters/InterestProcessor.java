@@ -314,7 +314,6 @@ public final class InterestProcessor implements FilterListener {
         }
     }
 
-    /** Returns the number of neighborhoods in the registry. */
     synchronized int neighborhoods() {
         return registry.size();
     }

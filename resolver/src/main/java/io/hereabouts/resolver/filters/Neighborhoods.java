@@ -83,7 +83,6 @@ final class Neighborhoods {
         return byId.get(id);
     }
 
-    /** Returns the neighborhood with this id, and adds it first if it is absent. */
     Neighborhood getOrCreate(NeighborhoodId id) {
         return byId.computeIfAbsent(id, i -> {
             handles.put(i.handle(), i);
