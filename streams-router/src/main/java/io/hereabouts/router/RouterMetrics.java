@@ -164,7 +164,6 @@ final class RouterMetrics {
         (hasGeofence ? outsideGeofence : groupGone).increment();
     }
 
-    /** Counts publications that Kafka deleted before they were routed. */
     void lostToRetention(long count) {
         retention.increment((double) count);
     }
@@ -177,7 +176,6 @@ final class RouterMetrics {
         skipped.increment();
     }
 
-    /** Records how many offsets of a partition of {@code filters} remain to be loaded. */
     void loadRemaining(TopicPartition partition, long offsets) {
         toLoad.put(partition, offsets);
     }
