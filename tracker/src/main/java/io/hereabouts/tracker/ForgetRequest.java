@@ -29,7 +29,6 @@ record ForgetRequest(String prefix, long time) {
         return new ForgetRequest(StandardCharsets.UTF_8.decode(prefix).toString(), time);
     }
 
-    /** Parses the result of {@link #key}. */
     static ForgetRequest ofKey(String key) {
         int colon = key.indexOf(':');
         return new ForgetRequest(key.substring(colon + 1), Long.parseLong(key, KEY_PREFIX.length(), colon, 10));

@@ -136,7 +136,6 @@ final class GeofenceCollection {
         return members.size();
     }
 
-    /** Returns the geofence with this entity id; null if the collection has none. */
     @Nullable
     Member member(String id) {
         return members.get(id);

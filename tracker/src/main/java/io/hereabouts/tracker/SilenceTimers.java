@@ -26,7 +26,6 @@ final class SilenceTimers {
     /** The age in milliseconds beyond which version 2.0.0 took a publication for replayed history. */
     private static final long VERSION_2_MAX_LIVE_AGE = Duration.ofHours(1).toMillis();
 
-    /** Receives the events that the timers cause. */
     interface Listener {
         /**
          * Reports that the entity has become silent, or has resumed.

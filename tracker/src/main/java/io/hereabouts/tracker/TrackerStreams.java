@@ -105,7 +105,6 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
         return reasons;
     }
 
-    /** Closes the application, and deletes its state store from this machine. */
     void closeAndDeleteStore() {
         close();
         if (streams.state().hasCompletedShutdown()) {
