@@ -22,7 +22,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code devices}, for the file with the rules for devices that cannot send user properties. */
 @Command(
         name = "devices",
         description = "Tests the rules for devices without user properties.",

@@ -33,7 +33,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code explain}, which reports whether a client would receive a given publication, and why. */
 @Command(
         name = "explain",
         description = {

@@ -14,7 +14,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code overlay}, which sets up groups of field edges that connect to each other. */
 @Command(
         name = "overlay",
         description = "Sets up a group of field edges.",

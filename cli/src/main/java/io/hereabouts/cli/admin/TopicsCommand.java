@@ -24,7 +24,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command {@code topics}, which creates, checks, lists and expands the Kafka topics of Hereabouts. */
 @Command(
         name = "topics",
         description = "Creates, checks, lists and expands the Kafka topics.",

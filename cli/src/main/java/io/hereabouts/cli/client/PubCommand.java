@@ -26,9 +26,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * The command {@code pub}, an MQTT 5 publisher like mosquitto_pub, with options for the entity, location and geofence.
- */
 @Command(
         name = "pub",
         description = {

@@ -39,7 +39,6 @@ public final class MqttSecurityOptions {
         return tls || authorities != null || certificate != null || key != null;
     }
 
-    /** Adds the credentials and the TLS configuration to a client builder, and returns the builder. */
     public Mqtt5ClientBuilder applyTo(Mqtt5ClientBuilder client) throws InputException {
         return credentials.applyTo(isEncrypted() ? client.sslConfig(encryption()) : client);
     }

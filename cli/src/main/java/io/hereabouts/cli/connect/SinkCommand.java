@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code sink}, which writes the messages of an MQTT subscription to a Kafka topic of the user. */
 @Command(
         name = "sink",
         description = {

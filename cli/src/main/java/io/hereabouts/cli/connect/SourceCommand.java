@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code source}, which turns the records of a Kafka topic of the user into publications. */
 @Command(
         name = "source",
         description = {

@@ -166,7 +166,6 @@ final class GenerationAdmin implements AutoCloseable {
                 || topics.ofGeneration().stream().map(TopicSpec::name).anyMatch(there::contains);
     }
 
-    /** Returns the number of partitions of a Kafka topic, or empty if the topic does not exist. */
     OptionalInt partitionsOf(String topic) throws ExecutionException, InterruptedException {
         return TopicAdmin.partitionsOf(admin, topic).map(OptionalInt::of).orElse(OptionalInt.empty());
     }

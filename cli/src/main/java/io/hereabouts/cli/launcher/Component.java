@@ -168,7 +168,6 @@ public final class Component implements AutoCloseable {
         return end.minimalCompletionStage();
     }
 
-    /** Returns the URL of the web page, or empty if the component is not a console. */
     public Optional<URI> consoleUrl() {
         return consoleUrl;
     }

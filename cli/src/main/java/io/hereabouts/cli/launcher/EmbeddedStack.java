@@ -176,7 +176,6 @@ public final class EmbeddedStack implements AutoCloseable {
         return step("console", () -> services.console(world, edge.ports(), metrics));
     }
 
-    /** Returns the port of each MQTT listener. */
     public Map<MqttListener, Integer> mqttPorts() {
         return edge.ports();
     }

@@ -67,7 +67,6 @@ public record Wiring(
         return new Wiring(kafka, topics, resolver, resolution, postgis, router, tracker, settings);
     }
 
-    /** Builds the configuration of the edge with this id. */
     public EdgeConfig edge(EdgeId id) throws InvalidSettingsException {
         return EdgeConfig.of(id, settings, kafka);
     }

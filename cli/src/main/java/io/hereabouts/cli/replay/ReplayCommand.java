@@ -44,10 +44,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * The command {@code replay}, which publishes recorded data in the order of its event time, directly to Kafka or
- * through an edge.
- */
 @Command(
         name = "replay",
         description = {

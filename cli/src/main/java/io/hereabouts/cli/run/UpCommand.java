@@ -27,7 +27,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The command {@code up}, which runs Kafka and all components in this process until Ctrl-C. */
 @Command(
         name = "up",
         description = {

@@ -39,7 +39,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code resolve}, which prints the entities of a neighborhood without subscribing to it. */
 @Command(
         name = "resolve",
         description = {

@@ -2,7 +2,6 @@ package io.hereabouts.cli.world;
 
 import picocli.CommandLine.Command;
 
-/** The command {@code world}, whose subcommands change and query the world model. */
 @Command(
         name = "world",
         description = {

@@ -76,7 +76,6 @@ final class StreetNetwork {
                 .toList();
     }
 
-    /** Joins sections that follow each other into one line. */
     static LineString join(List<Section> sections) {
         CoordinateList positions = new CoordinateList();
         sections.forEach(section -> positions.add(section.line().getCoordinates(), false));
