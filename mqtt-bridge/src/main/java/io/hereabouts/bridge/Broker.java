@@ -4,6 +4,7 @@ import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.diagnostics.AccessChecks;
@@ -21,9 +22,11 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EventLoopBarrier;
 import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.security.Security;
+import io.hereabouts.bridge.session.ClientDirectory;
 import io.hereabouts.bridge.session.SessionAuthorizer;
 import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.bridge.session.SessionStore;
+import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionService;
@@ -89,11 +92,10 @@ public final class Broker {
         this.named = new NamedSubscriptions(loop, metrics, devices, security, subscriptions.table());
         var authorizer = new SessionAuthorizer(config, loop, metrics, security, table, subscriptions.table());
         var wills = new WillWriter(fencing, config, loop, metrics, publishing, security::mayPublishWill);
-        this.sessions = new SessionService(
-                lifecycle,
-                fencing,
+        var sessionHandling = new Sessions(
                 config,
                 loop,
+                loop.clock(),
                 metrics,
                 store,
                 table,
@@ -103,7 +105,9 @@ public final class Broker {
                 wills,
                 lookup,
                 List.of(retained, authorizer, statuses, named));
+        this.sessions = new SessionService(lifecycle, fencing, loop, store, sessionHandling);
         health.checkReadiness(sessions::notReady);
+        registerGauges(sessions.directory(), dispatcher);
         this.subscribing = new SubscriptionService(
                 config,
                 loop,
@@ -122,6 +126,16 @@ public final class Broker {
                 devices,
                 publishing.points(),
                 new AccessChecks(security, table));
+    }
+
+    private void registerGauges(ClientDirectory directory, DeliveryDispatcher dispatcher) {
+        Outboxes outboxes = dispatcher.outboxes();
+        metrics.gauge("hereabouts.edge.sessions", directory::sessions);
+        metrics.gauge("hereabouts.edge.connections", directory::connections);
+        metrics.sampledGauge(loop, "hereabouts.edge.in.flight", outboxes::inFlight);
+        metrics.sampledGauge(loop, "hereabouts.edge.queued", outboxes::waiting);
+        metrics.sampledGauge(loop, "hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
+        metrics.sampledGauge(loop, "hereabouts.edge.tracks.bytes", dispatcher.events()::bytes);
     }
 
     public SessionService sessions() {

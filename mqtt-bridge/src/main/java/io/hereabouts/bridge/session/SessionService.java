@@ -1,24 +1,12 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Acknowledgement;
-import io.hereabouts.bridge.delivery.DeliveryDispatcher;
-import io.hereabouts.bridge.delivery.Outboxes;
-import io.hereabouts.bridge.publish.PublicationLookup;
-import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.runtime.SessionListener;
-import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.bridge.subscription.Subscriptions;
-import io.hereabouts.bridge.will.Wills;
-import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.kafka.SessionKey;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,87 +29,34 @@ public final class SessionService {
     private final Fencing fencing;
     private final EdgeLoop loop;
     private final SessionStore store;
-    private final OwnClaims claims;
-    private final SessionWriter writer;
-    private final SessionTransfer transfer;
-    private final SessionCoordinator coordinator;
-    private final SessionStorage storage;
-    private final ClientDirectory directory;
+    private final Sessions sessions;
     private final CompletableFuture<Void> vacated = new CompletableFuture<>();
     private volatile boolean draining;
 
     /**
-     * Wires the parts of the session handling, each after the parts that it calls. Blocks until the sessions that the
-     * edge had before its restart are restored.
+     * Runs the sessions on the edge loop. Blocks until the sessions that the edge had before its restart are restored.
      *
-     * @param listeners are notified in this order
+     * @param store the store that {@code sessions} was constructed with
      */
     public SessionService(
-            EdgeLifecycle lifecycle,
-            Fencing fencing,
-            EdgeConfig config,
-            EdgeLoop loop,
-            EdgeMetrics metrics,
-            SessionStore store,
-            ClientTable table,
-            Subscriptions subscriptions,
-            DeliveryDispatcher deliveries,
-            SharedSubscriptions shared,
-            Wills.Publisher willPublisher,
-            PublicationLookup lookup,
-            List<SessionListener> listeners) {
+            EdgeLifecycle lifecycle, Fencing fencing, EdgeLoop loop, SessionStore store, Sessions sessions) {
         this.fencing = fencing;
         this.loop = loop;
         this.store = store;
+        this.sessions = sessions;
 
-        Peers peers = store.peers();
-        StoredSessions registry = peers.registry();
-        Clock clock = loop.clock();
-        Outboxes outboxes = deliveries.outboxes();
-
-        this.claims = new OwnClaims(peers, store.run(), clock);
-        var wills = new Wills(willPublisher, metrics);
-        var held = new HeldInterests(peers, clock, subscriptions);
-        var orphans = new OrphanedPages(peers.self(), store.run(), outboxes.orphans());
-        var checkpoints = new Checkpoints(peers, store.run(), deliveries, shared);
-        var encoder = new SessionEncoder(table, subscriptions, deliveries, wills, registry);
-        this.writer = new SessionWriter(
-                loop, clock, store.openWriter(), claims, encoder, deliveries, checkpoints, orphans, held);
-        var sessions = new SessionLifecycle(
-                peers, loop, clock, metrics, table, subscriptions, deliveries, listeners, wills, lookup, writer);
-        var handOver = new HandOver(peers, clock, metrics, claims, sessions, wills, held, writer);
-        Duration timeout = config.edgeSettings().publishTimeout();
-        var connects = new Connects(
-                claims, handOver, sessions, wills, writer, registry, subscriptions, clock, timeout, store::isDown);
-        this.transfer = new SessionTransfer(registry, claims, writer, subscriptions.table(), deliveries);
-        this.coordinator =
-                new SessionCoordinator(claims, sessions, handOver, connects, transfer, orphans, table, metrics);
-        var adoption = new Adoption(peers, clock, config.tuning().adoptAfter());
-        var rounds = new Rounds(peers, coordinator, writer, checkpoints, adoption);
-        var reader = new SessionReader(peers, coordinator, writer, rounds, held, transfer);
-        this.storage = new SessionStorage(claims, table, wills, writer);
-        this.directory = sessions.directory();
-
-        fencing.onFenced(loop, writer::abandon);
-        CompletableFuture.runAsync(reader::recover, loop).join();
-        store.follow(reader::read);
+        fencing.onFenced(loop, sessions.writer::abandon);
+        CompletableFuture.runAsync(sessions.reader::recover, loop).join();
+        store.follow(sessions.reader::read);
         lifecycle.own(this::stop);
-        loop.every(EdgeLoop.TICK, coordinator::tick);
-        loop.every(EdgeLoop.TICK, deliveries::catchUp);
-        loop.every(Peers.ROUND, rounds::end);
+        loop.every(EdgeLoop.TICK, sessions::tick);
+        loop.every(Peers.ROUND, sessions.rounds::end);
         lifecycle.beforeClose(this::drain);
-
-        metrics.gauge("hereabouts.edge.sessions", directory::sessions);
-        metrics.gauge("hereabouts.edge.connections", directory::connections);
-        metrics.sampledGauge(loop, "hereabouts.edge.in.flight", outboxes::inFlight);
-        metrics.sampledGauge(loop, "hereabouts.edge.queued", outboxes::waiting);
-        metrics.sampledGauge(loop, "hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
-        metrics.sampledGauge(loop, "hereabouts.edge.tracks.bytes", deliveries.events()::bytes);
     }
 
     /** Checks whether the client id is owned by a different user, at this edge or any other. */
     public CompletableFuture<Boolean> belongsToAnother(String client, String user) {
-        return loop.submit(() -> claims.belongsToAnother(client, user));
+        return loop.submit(() -> sessions.claims.belongsToAnother(client, user));
     }
 
     /**
@@ -129,11 +64,11 @@ public final class SessionService {
      * {@link ClientConnection#accept} or {@link ClientConnection#refuse}.
      */
     public void connect(ClientConnection connection) {
-        loop.execute(() -> coordinator.connect(connection));
+        loop.execute(() -> sessions.coordinator.connect(connection));
     }
 
     public ClientDirectory directory() {
-        return directory;
+        return sessions.directory;
     }
 
     /**
@@ -145,7 +80,7 @@ public final class SessionService {
      */
     public CompletableFuture<Boolean> disconnect(String client, boolean endsSession) {
         String reason = endsSession ? "an operator has ended the session" : "disconnected by an operator";
-        return loop.submit(() -> coordinator.disconnect(client, endsSession, reason));
+        return loop.submit(() -> sessions.coordinator.disconnect(client, endsSession, reason));
     }
 
     /**
@@ -154,12 +89,12 @@ public final class SessionService {
      */
     boolean revoke(String client, String reason) {
         loop.assertInLoop();
-        return coordinator.revoke(client, reason);
+        return sessions.coordinator.revoke(client, reason);
     }
 
     /** Passes a client's PUBACK, PUBREC and PUBCOMP packets to its outbox. */
     public void acknowledged(ClientConnection connection, List<Acknowledgement> acknowledgements) {
-        loop.execute(() -> coordinator.acknowledged(connection, acknowledgements, loop.now()));
+        loop.execute(() -> sessions.coordinator.acknowledged(connection, acknowledgements, loop.now()));
     }
 
     /**
@@ -169,17 +104,17 @@ public final class SessionService {
      * @param expirySeconds the Session Expiry Interval that applies from now on
      */
     public void closed(ClientConnection connection, boolean normal, long expirySeconds) {
-        loop.execute(() -> coordinator.closed(connection, normal, expirySeconds));
+        loop.execute(() -> sessions.coordinator.closed(connection, normal, expirySeconds));
     }
 
     /** Returns the interface through which subscriptions store their sessions. Use it only on the edge loop. */
     public SubscriptionService.Storage storage() {
-        return storage;
+        return sessions.storage;
     }
 
     /** Returns the component that moves sessions between field edges. Use it only on the edge loop. */
     public SessionTransfer transfer() {
-        return transfer;
+        return sessions.transfer;
     }
 
     /**
@@ -189,12 +124,12 @@ public final class SessionService {
      */
     public void store(SessionKey key, byte @Nullable [] value) {
         loop.assertInLoop();
-        writer.put(key, value);
+        sessions.writer.put(key, value);
     }
 
     /** Sends the CONNACK to the waiting clients whose interests have become active. Call it on the edge loop. */
     public void interestsChanged() {
-        coordinator.interestsChanged();
+        sessions.coordinator.interestsChanged();
     }
 
     /** Returns the reason why the edge is not ready if it has begun to drain its connections. */
@@ -212,8 +147,8 @@ public final class SessionService {
 
     private void drain() {
         draining = true;
-        loop.execute(coordinator::drain);
-        var unused = await(coordinator::isDrained);
+        loop.execute(sessions.coordinator::drain);
+        var unused = await(sessions.coordinator::isDrained);
     }
 
     /**
@@ -221,17 +156,17 @@ public final class SessionService {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // both futures are awaited
     private void stop() {
-        loop.execute(coordinator::closeAll);
-        var unused = await(coordinator::isDrained);
-        CompletableFuture<Void> stored = loop.submit(writer::stop).join();
+        loop.execute(sessions.coordinator::closeAll);
+        var unused = await(sessions.coordinator::isDrained);
+        CompletableFuture<Void> stored = loop.submit(sessions.writer::stop).join();
         if (await(stored::isDone)) {
-            if (loop.submit(writer::isVacant).join()) {
+            if (loop.submit(sessions.writer::isVacant).join()) {
                 vacated.complete(null);
             }
         } else if (!fencing.isFenced()) {
             LOG.warn("Kafka has not acknowledged the last checkpoint; the last deliveries will be duplicated");
         }
-        loop.execute(writer::abandon);
+        loop.execute(sessions.writer::abandon);
     }
 
     private boolean await(BooleanSupplier condition) {

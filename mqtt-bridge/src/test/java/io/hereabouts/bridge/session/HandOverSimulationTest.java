@@ -157,7 +157,7 @@ class HandOverSimulationTest {
         runUntil(() -> payloads("will").size() == clients.size());
 
         assertThat(kafka.now - diedAt).isBetween(118_000L, 125_000L);
-        assertThat(edges.subList(1, 3)).allMatch(edge -> !edge.claims.isEmpty());
+        assertThat(edges.subList(1, 3)).allMatch(edge -> !edge.sessions.claims.isEmpty());
         settle();
         clients.forEach(this::assertGotEverythingInOrder);
         assertThat(payloads("will")).doesNotHaveDuplicates();
@@ -217,7 +217,7 @@ class HandOverSimulationTest {
         queueWhileOffline(leaving, 3_000);
         SimulatedClient staying = connectAndSubscribe(new SimulatedClient("staying", kafka, random), "$share/g/topic");
 
-        edges.get(0).sessions.disconnect(leaving.id, true, "");
+        edges.get(0).sessions.coordinator.disconnect(leaving.id, true, "");
         runUntil(() -> stored().session(leaving.id, "")
                 .map(each -> each.cursor().getQueue())
                 .isEmpty());
@@ -338,7 +338,7 @@ class HandOverSimulationTest {
             edge.dead = true;
         } else if (faults == Faults.CRASHES_AND_ZOMBIES
                 && chance(5_000)
-                && edge.claims.all().stream().noneMatch(own -> edge.wills.isPublishing(own.client))) {
+                && edge.sessions.claims.all().stream().noneMatch(own -> edge.sessions.wills.isPublishing(own.client))) {
             edge.pausedUntil = kafka.now + random.nextInt(12_000);
         }
     }
@@ -393,7 +393,8 @@ class HandOverSimulationTest {
     }
 
     private static boolean isHandingOver(SimulatedEdge edge) {
-        return edge.claims.all().stream().anyMatch(own -> !own.state().isOwned() || !own.written.state.isOwned());
+        return edge.sessions.claims.all().stream()
+                .anyMatch(own -> !own.state().isOwned() || !own.written.state.isOwned());
     }
 
     private void restart(int index) {

@@ -105,7 +105,7 @@ final class SimulatedClient {
         leave();
         Connection opened = new Connection(edge);
         connection = opened;
-        edge.loop.add(() -> edge.sessions.connect(opened));
+        edge.loop.add(() -> edge.sessions.coordinator.connect(opened));
     }
 
     /** Drops the connection. In half of the cases, the edge does not notice. */
@@ -171,7 +171,7 @@ final class SimulatedClient {
         void close() {
             if (!closed) {
                 closed = true;
-                edge.loop.add(() -> edge.sessions.closed(this, false, request.expirySeconds()));
+                edge.loop.add(() -> edge.sessions.coordinator.closed(this, false, request.expirySeconds()));
             }
         }
 
@@ -239,7 +239,7 @@ final class SimulatedClient {
         }
 
         private void suback(String topic) {
-            edge.writer.whenStored(Objects.requireNonNull(edge.claims.get(id)), () -> {
+            edge.sessions.writer.whenStored(Objects.requireNonNull(edge.sessions.claims.get(id)), () -> {
                 if (edge.table.of(id).isCurrent(number)) {
                     toClient.add(() -> subscribed.putIfAbsent(topic, kafka.ends()));
                 }
@@ -300,7 +300,7 @@ final class SimulatedClient {
                 unreleased.remove(packet.packetId());
             }
             List<Acknowledgement> acknowledgement = List.of(new Acknowledgement(answer, packet.packetId()));
-            toEdge(() -> edge.sessions.acknowledged(this, acknowledgement, kafka.now));
+            toEdge(() -> edge.sessions.coordinator.acknowledged(this, acknowledgement, kafka.now));
         }
 
         @Override

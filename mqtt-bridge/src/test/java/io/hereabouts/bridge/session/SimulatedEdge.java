@@ -22,7 +22,6 @@ import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.shared.WithoutRerouting;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -46,6 +45,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -54,14 +55,11 @@ import org.jspecify.annotations.Nullable;
  * a queue of tasks, and a step runs some tasks of a queue. A crash can therefore occur between any two records, and any
  * thread can fall behind.
  */
-final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
+final class SimulatedEdge implements SessionStore, DeliveryLog, Subscriptions.Requests {
 
     final EdgeId id;
     final ClientTable table = new ClientTable(new ClientLocations(Optional.empty()));
-    final OwnClaims claims;
-    final Wills wills;
-    final SessionWriter writer;
-    final SessionCoordinator sessions;
+    final Sessions sessions;
     final Subscriptions subscriptions;
     final Deque<Runnable> loop = new ArrayDeque<>();
     boolean dead;
@@ -73,13 +71,14 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
     private final SimulatedKafka kafka;
     private final Random random;
     private final DeliveryDispatcher dispatcher;
-    private final Rounds rounds;
-    private final SessionReader reader;
+    private final Peers peers;
+    private final RunId run;
     private final Deque<Runnable> sessionWrites = new ArrayDeque<>();
     private final Deque<Runnable> otherWrites = new ArrayDeque<>();
     private final Deque<Runnable> reads = new ArrayDeque<>();
     private final List<BooleanSupplier> cuts = new ArrayList<>();
     private final Set<Interest> requested = new HashSet<>();
+    private final List<Consumer<ConsumerRecord<byte[], byte[]>>> followers = new ArrayList<>();
     private int sessionsRead;
     private long tickAt;
     private long roundAt;
@@ -91,16 +90,15 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
         this.kafka = kafka;
         this.random = random;
         EdgeConfig config = EdgeConfig.builder(id, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
+                .adoptAfter(Duration.ofSeconds(8))
                 .build();
-        Peers peers = new Peers(id, new StoredSessions());
+        peers = new Peers(id, new StoredSessions());
         (random.nextBoolean() ? kafka.sessions : kafka.compactedSessions()).forEach(peers.registry()::apply);
         sessionsRead = kafka.sessions.size();
         subscriptions = new Subscriptions(id, this, table, List.of(1), 2_000, random.nextLong() >>> 2);
         SharedSubscriptions shared = WithoutRerouting.of(peers, subscriptions, table, this, metrics);
         long end = kafka.log(id.value()).records.size();
-        LogPosition start = peers.checkpoint(id.value())
-                .map(last -> LogPosition.read(id, last))
-                .orElseGet(() -> new LogPosition(id, end, new Watermarks()));
+        LogPosition start = checkpoint().orElseGet(() -> new LogPosition(id, end, new Watermarks()));
         dispatcher = new DeliveryDispatcher(
                 table,
                 subscriptions,
@@ -115,28 +113,23 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
                 List.of(),
                 new DeliveryDispatcher.Start(start, end));
 
-        RunId run = new RunId(Long.toHexString(random.nextLong()));
-        SessionLog log = entries -> entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry)));
+        run = new RunId(Long.toHexString(random.nextLong()));
         PublicationLookup lookup = (user, key, publicationId, notBefore) -> isStored(publicationId);
-        StoredSessions registry = peers.registry();
-        claims = new OwnClaims(peers, run, kafka);
-        wills = new Wills(this::publish, metrics);
-        var held = new HeldInterests(peers, kafka, subscriptions);
-        var orphans = new OrphanedPages(id, run, dispatcher.outboxes().orphans());
-        var checkpoints = new Checkpoints(peers, run, dispatcher, shared);
-        var encoder = new SessionEncoder(table, subscriptions, dispatcher, wills, registry);
-        writer = new SessionWriter(loop::add, kafka, log, claims, encoder, dispatcher, checkpoints, orphans, held);
-        var lifecycle = new SessionLifecycle(
-                peers, loop::add, kafka, metrics, table, subscriptions, dispatcher, List.of(), wills, lookup, writer);
-        var handOver = new HandOver(peers, kafka, metrics, claims, lifecycle, wills, held, writer);
-        Duration timeout = config.edgeSettings().publishTimeout();
-        var connects = new Connects(
-                claims, handOver, lifecycle, wills, writer, registry, subscriptions, kafka, timeout, () -> false);
-        var transfer = new SessionTransfer(registry, claims, writer, subscriptions.table(), dispatcher);
-        sessions = new SessionCoordinator(claims, lifecycle, handOver, connects, transfer, orphans, table, metrics);
-        rounds = new Rounds(peers, sessions, writer, checkpoints, new Adoption(peers, kafka, Duration.ofSeconds(8)));
-        reader = new SessionReader(peers, sessions, writer, rounds, held, transfer);
-        reader.recover();
+        sessions = new Sessions(
+                config,
+                loop::add,
+                kafka,
+                metrics,
+                this,
+                table,
+                subscriptions,
+                dispatcher,
+                shared,
+                this::publish,
+                lookup,
+                List.of());
+        sessions.reader.recover();
+        follow(sessions.reader::read);
         kafka.interests.stream()
                 .filter(left -> left.edge().equals(id) && !requested.contains(left))
                 .forEach(this::withdraw);
@@ -161,7 +154,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
             case 3 -> {
                 for (int i = random.nextInt(30); i > 0 && sessionsRead < kafka.sessions.size(); i--) {
                     var record = kafka.sessions.get(sessionsRead++);
-                    loop.add(() -> reader.read(record));
+                    followers.forEach(each -> loop.add(() -> each.accept(record)));
                 }
             }
             case 4 -> loop.add(this::consume);
@@ -181,14 +174,13 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
             tickAt = kafka.now + EdgeLoop.TICK.toMillis();
             subscriptions.tick(kafka.now);
             sessions.tick();
-            dispatcher.catchUp();
         }
         if (kafka.now >= roundAt) {
             roundAt = kafka.now + Peers.ROUND.toMillis();
-            rounds.end();
+            sessions.rounds.end();
         }
-        if (draining && stopped == null && sessions.isDrained()) {
-            stopped = writer.stop().thenRun(() -> dead = true);
+        if (draining && stopped == null && sessions.coordinator.isDrained()) {
+            stopped = sessions.writer.stop().thenRun(() -> dead = true);
         }
     }
 
@@ -196,7 +188,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
     void drain() {
         loop.add(() -> {
             draining = true;
-            sessions.drain();
+            sessions.coordinator.drain();
         });
     }
 
@@ -221,7 +213,7 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
             throw new AssertionError(e);
         }
         dispatcher.dispatchedUpTo(batch.next());
-        sessions.interestsChanged();
+        sessions.coordinator.interestsChanged();
     }
 
     private Batch batch(TopicPartition of, long offset) {
@@ -253,6 +245,31 @@ final class SimulatedEdge implements DeliveryLog, Subscriptions.Requests {
         reads.add(() -> result.complete(kafka.publications.get(0).stream()
                 .anyMatch(each -> each.getPublicationId().equals(publicationId))));
         return result;
+    }
+
+    @Override
+    public Peers peers() {
+        return peers;
+    }
+
+    @Override
+    public RunId run() {
+        return run;
+    }
+
+    @Override
+    public boolean isDown() {
+        return false;
+    }
+
+    @Override
+    public void follow(Consumer<ConsumerRecord<byte[], byte[]>> each) {
+        followers.add(each);
+    }
+
+    @Override
+    public SessionLog openWriter() {
+        return entries -> entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry)));
     }
 
     @Override
