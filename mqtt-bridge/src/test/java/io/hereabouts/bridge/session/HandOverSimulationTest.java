@@ -13,7 +13,9 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -162,6 +164,33 @@ class HandOverSimulationTest {
         clients.forEach(this::assertGotEverythingInOrder);
         assertThat(payloads("will")).doesNotHaveDuplicates();
         assertNothingIsLeftBehind();
+    }
+
+    /** The security file allows every will that has no admission, so no adoption may lose the admission. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 3_600})
+    void shouldKeepTheAdmissionThatAuthorizesAWillOnEachEdgeThatAdoptsIt(long sessionExpirySeconds) {
+        start(1);
+        clients.clear();
+        var admission = new StoredAdmission("alice", AdmissionMethod.TOKEN, "key", List.of("driver"), "digest");
+        ClientWill will = SimulatedClient.will("c", "will", 0, random).withAdmission(admission);
+        var identity = new ClientConnection.Identity("alice", admission);
+        var request = new ClientConnection.Request("c", false, sessionExpirySeconds, identity, will);
+        connectAndSubscribe(new SimulatedClient("c", kafka, random, () -> request), "topic");
+        edges.forEach(edge -> edge.otherWritesStallUntil = Long.MAX_VALUE);
+
+        // The first edge that adopts the will crashes too, before Kafka has stored the will.
+        SimulatedEdge owner = edges.get(0);
+        for (int adoption = 0; adoption < 2; adoption++) {
+            owner.dead = true;
+            runFor(60_000);
+
+            owner = edges.stream()
+                    .filter(edge -> !edge.dead && !edge.dueWills.isEmpty())
+                    .findAny()
+                    .orElseThrow();
+            assertThat(owner.dueWills).extracting(ClientWill::admission).containsExactly(admission);
+        }
     }
 
     @ParameterizedTest

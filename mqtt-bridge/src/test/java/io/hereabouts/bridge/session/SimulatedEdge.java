@@ -62,6 +62,10 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Subscriptions.Re
     final Sessions sessions;
     final Subscriptions subscriptions;
     final Deque<Runnable> loop = new ArrayDeque<>();
+
+    /** The wills that this run has begun to publish. A real edge authorizes each will at that moment. */
+    final List<ClientWill> dueWills = new ArrayList<>();
+
     boolean dead;
     long pausedUntil;
 
@@ -236,6 +240,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Subscriptions.Re
     }
 
     private CompletableFuture<Void> publish(ClientWill will) {
+        dueWills.add(will);
         var publication = will.publication();
         return write(publication.getTopic(), 1, publication.getPublicationId(), publication.getPublisher());
     }
