@@ -67,7 +67,7 @@ class EdgeChecksTest {
             if (filter.equals("a")) {
                 putSometimes(properties, "geofence", random.nextBoolean() ? "AROUND (60000)" : "ENTITY (missing)");
             }
-            all.add(subscribe(client, filter, properties));
+            all.add(subscribe(client, filter, random.nextInt(3), properties));
         }
         List<Long> handles = all.stream().map(Subscription::handle).distinct().toList();
 
@@ -82,8 +82,11 @@ class EdgeChecksTest {
             var publication =
                     TestPublications.publication("a", "id", 1, payload).build();
 
-            List<Recipient> recipients =
-                    fanOut.expand(handles, new Message(entity, publication, 0, probe.location(), probe.geofence()));
+            var message = new Message(entity, publication, 0, probe.location(), probe.geofence());
+            // The outbox of an offline client drops the copies of QoS 0.
+            List<Recipient> recipients = fanOut.expand(handles, message).stream()
+                    .filter(each -> each.qos() > 0 || fanOut.isConnected(each.client()))
+                    .toList();
 
             assertThat(all)
                     .as("%s", parameters)
@@ -99,8 +102,8 @@ class EdgeChecksTest {
 
     @Test
     void shouldReportEveryFailedConditionAndNotOnlyTheFirst() {
-        Subscription subscription =
-                subscribe("c", "a", Map.of("geofence", "CIRCLE (0 0, 1000)", "content-filter", "payload.speed > 50"));
+        Subscription subscription = subscribe(
+                "c", "a", 1, Map.of("geofence", "CIRCLE (0 0, 1000)", "content-filter", "payload.speed > 50"));
         Probe probe =
                 Probe.of(Map.of("location", "POINT (0 0.01)", "geofence", "AROUND (5)", "payload", "{\"speed\": 7}"));
 
@@ -115,7 +118,7 @@ class EdgeChecksTest {
 
     @Test
     void shouldWithholdTheAreaOfAnEntityFromACallerWhoMayNotReadTheWorld() {
-        Subscription subscription = subscribe("c", "a", Map.of("geofence", "ENTITY (depot)"));
+        Subscription subscription = subscribe("c", "a", 1, Map.of("geofence", "ENTITY (depot)"));
 
         assertThat(check(subscription, Probe.of(Map.of("location", "POINT (0 0)")), new Disclosure(false, true)))
                 .contains(new Step(
@@ -127,7 +130,7 @@ class EdgeChecksTest {
     @ParameterizedTest
     @CsvSource({"13.4 52.5, 52.5 13.4, true", "13.4 52.5, 52.5 14, false", "9 9, 9 9, false", "120 5, 5 9, false"})
     void shouldSuggestASwapOnlyIfItMovesTheLocationIntoTheGeofence(String location, String center, boolean suggests) {
-        Subscription subscription = subscribe("c", "a", Map.of("geofence", "CIRCLE (" + center + ", 500)"));
+        Subscription subscription = subscribe("c", "a", 1, Map.of("geofence", "CIRCLE (" + center + ", 500)"));
 
         List<Step> steps =
                 check(subscription, Probe.of(Map.of("location", "POINT (" + location + ")")), Disclosure.ALL);
@@ -141,11 +144,11 @@ class EdgeChecksTest {
                 .get();
     }
 
-    private Subscription subscribe(String client, String filter, Map<String, String> properties) {
+    private Subscription subscribe(String client, String filter, int qos, Map<String, String> properties) {
         var parsed = (ConstraintParser.Valid) new ConstraintParser(DescriptorLimits.DEFAULT, UserPropertyNames.DEFAULT)
                 .parse(name -> Stream.ofNullable(properties.get(name)).toList());
         Subscription subscription = Subscription.plain(
-                        client, SubscribedFilter.parse(filter), new Subscription.Options(1, false, false, 0, null))
+                        client, SubscribedFilter.parse(filter), new Subscription.Options(qos, false, false, 0, null))
                 .with(parsed.constraint());
         table.put(subscription);
         return subscription;
