@@ -85,10 +85,6 @@ final class JournalSessions implements SessionStore {
         return peers;
     }
 
-    /**
-     * Registers a consumer that receives each session record on the edge loop after it has been written. Writes are
-     * held back until the first consumer is registered, so that no write goes unconfirmed.
-     */
     @Override
     public RunId run() {
         return run;
@@ -99,6 +95,10 @@ final class JournalSessions implements SessionStore {
         return hasFailed.getAsBoolean();
     }
 
+    /**
+     * Registers a consumer that receives each session record on the edge loop after it has been written. Writes are
+     * held back until the first consumer is registered, so that no write goes unconfirmed.
+     */
     @Override
     public void follow(Consumer<ConsumerRecord<byte[], byte[]>> each) {
         followers.add(each);

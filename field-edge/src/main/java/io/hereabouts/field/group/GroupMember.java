@@ -56,7 +56,7 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
      */
     private static final long ABSENCE_MILLIS = 10_000;
 
-    public final Protocol protocol;
+    final Protocol protocol;
     private final boolean replicates;
     private final JournalThread thread;
     private final JournalStore store;

@@ -129,9 +129,9 @@ public final class FieldJournal implements Journal {
         return run;
     }
 
-    /** Returns whether this is one of the two runs that this edge writes. */
-    public boolean isOwn(int of) {
-        return (of & ~1) == run;
+    /** Returns whether a run is one of the two runs that this edge writes. */
+    public boolean isOwn(int runNumber) {
+        return (runNumber & ~1) == run;
     }
 
     /** Registers a listener that is called on the journal thread with each newly appended entry. Thread-safe. */
