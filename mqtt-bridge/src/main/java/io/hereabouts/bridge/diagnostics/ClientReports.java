@@ -205,7 +205,7 @@ public final class ClientReports {
 
     /** Checks a publication against each subscription of the client whose topic filter matches. */
     private List<SubscriptionChecks> check(String client, Probe probe, Disclosure disclosure) {
-        List<SubscriptionChecks> paths = new ArrayList<>();
+        List<SubscriptionChecks> results = new ArrayList<>();
         SubscriptionTable table = subscriptions.table();
         EdgeChecks checks = new EdgeChecks(probe, table, outboxes.fanOut(), disclosure);
         for (Served served : served(client)) {
@@ -219,9 +219,9 @@ public final class ClientReports {
                     Optional.ofNullable(table.get(each.key())).map(present -> checks.prepare(present, loop.now())));
             Futures.await(prepared, TIMEOUT, "check a publication")
                     .map(Supplier::get)
-                    .ifPresent(steps -> paths.add(SubscriptionChecks.of(each, subscriptions.edge(), steps)));
+                    .ifPresent(steps -> results.add(SubscriptionChecks.of(each, subscriptions.edge(), steps)));
         }
-        return paths;
+        return results;
     }
 
     private static SubscriptionInfo info(Served served, Disclosure disclosure) {

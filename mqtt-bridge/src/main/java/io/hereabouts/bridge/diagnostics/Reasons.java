@@ -105,7 +105,8 @@ final class Reasons implements Conditions.Findings {
                                 : Step.of(
                                         Check.GEOFENCE,
                                         false,
-                                        "the geofence is a circle around the client, but the client has no current location");
+                                        "the geofence is a circle around the client, but the client has no current"
+                                                + " location");
                 });
     }
 

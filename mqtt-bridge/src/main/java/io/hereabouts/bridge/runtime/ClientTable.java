@@ -90,9 +90,9 @@ public final class ClientTable {
     }
 
     /** Records whether a session is catching up. The end of a catch-up may be reported after {@link #remove}. */
-    public void catchingUp(String client, boolean is) {
-        if (of(client).isCatchingUp != is) {
-            ofSession(client).isCatchingUp = is;
+    public void catchingUp(String client, boolean isCatchingUp) {
+        if (of(client).isCatchingUp != isCatchingUp) {
+            ofSession(client).isCatchingUp = isCatchingUp;
         }
     }
 
