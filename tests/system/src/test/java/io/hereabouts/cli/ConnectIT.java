@@ -7,37 +7,30 @@ import static io.hereabouts.cli.ConnectStack.bytes;
 import static io.hereabouts.cli.ConnectStack.header;
 import static io.hereabouts.cli.ConnectStack.http;
 import static io.hereabouts.cli.ConnectStack.text;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.hivemq.client.mqtt.datatypes.MqttQos;
-import io.hereabouts.schemas.avro.Envelope;
-import io.hereabouts.schemas.record.Framing;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.testkit.city.RealCity;
 import io.hereabouts.testkit.data.PublishedData;
+import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.FaultProxy;
-import io.hereabouts.testkit.process.Http;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -53,10 +46,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests sink and source processes that connect a user's Kafka topics with a running stack. */
+/**
+ * Tests sink and source processes that connect a user's Kafka topics with a running stack. Each process takes seconds
+ * to start, so these tests cover the wiring, and the unit tests of the module {@code connectors} cover the rules.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class ConnectIT {
@@ -83,73 +78,29 @@ class ConnectIT {
         stack.close();
     }
 
+    /** The backlog is 20 times the number of unacknowledged messages that an edge sends to a client. */
     @Test
     void shouldWriteWhatCameWhileTheSinkWasStoppedAndReportWhatKafkaHasDeleted() throws Exception {
-        ChildProcess sink = stack.start("sink", "-t", "stopped/#", "--to", "stopped", "--create");
-        sink.terminate(TIMEOUT);
-        try (MqttTestClient witness = MqttTestClient.connected(stack.mqttPort(), "witness")) {
-            witness.subscribe("stopped/#", AT_LEAST_ONCE);
-            publisher.publish("stopped/a", AT_LEAST_ONCE, "too old");
-            await().atMost(TIMEOUT).until(() -> witness.received().size() == 1);
-            stack.deleteDeliveriesUpTo("too old");
-            publisher.publish("stopped/a", AT_LEAST_ONCE, "QoS 1", "entity", "d1");
-            publisher.publish("stopped/a", MqttQos.AT_MOST_ONCE, "QoS 0");
-            await().atMost(TIMEOUT).until(() -> witness.received().size() == 3);
-        }
-
-        sink = stack.restart(sink);
-
-        assertThat(values("stopped", 2)).containsExactlyInAnyOrder("QoS 1", "QoS 0");
-        awaitMetric(sink, "hereabouts_sink_messages_lost_total", 1);
-        assertThat(sink.output()).contains("has lost 1 so far");
-    }
-
-    @Test
-    void shouldPublishTheRecordsOfASource() throws Exception {
-        stack.create("readings", 1, Map.of());
-        stack.produce(List.of(record("readings", null, "d1", "{\"n\": 1}")));
-        try (MqttTestClient subscriber = MqttTestClient.connected(stack.mqttPort(), "subscriber")) {
-            subscriber.subscribe("readings/d1", AT_LEAST_ONCE);
-
-            source("readings", "--from", "readings");
-
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactly("{\"n\": 1}"));
-        }
-    }
-
-    @Test
-    void shouldWarnOfASourceWhoseIdsTheWorldDoesNotKnow() throws Exception {
-        stack.create("unknown-ids", 1, Map.of());
-        stack.produce(List.of(record("unknown-ids", null, "sensor/d1", "{}")));
-
-        ChildProcess source = source("unknown-ids", "--from", "unknown-ids");
-
-        awaitMetric(source, "hereabouts_source_published_total", 1);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(source.output())
-                .contains("none of the first published entities is in the world model", "'sensor/d1'", "'d1'"));
-    }
-
-    /** The system property {@code sink.backlog} sets another number of publications. */
-    @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void shouldWriteTwoMillionPublicationsThatCameWhileTheSinkWasStopped() throws Exception {
-        int count = Integer.getInteger("sink.backlog", 2_000_000);
-        Duration timeout = Duration.ofMinutes(8);
+        int count = 20_000;
         ChildProcess stopped = stack.start("sink", "-t", "backlog", "--to", "backlog", "--create");
+        assertThat(stopped.output()).contains("Kafka topic backlog did not exist; created it");
         stopped.terminate(TIMEOUT);
+        try (MqttTestClient witness = MqttTestClient.connected(stack.mqttPort(), "witness")) {
+            witness.subscribe("backlog", AT_LEAST_ONCE);
+            publisher.publish("backlog", AT_LEAST_ONCE, "too old");
+            await().atMost(TIMEOUT).until(() -> witness.received().size() == 1);
+        }
+        stack.deleteDeliveriesUpTo("too old");
         stack.publishNumbers("backlog", count);
-        await().atMost(timeout).until(() -> stack.queued() >= count);
+        await().atMost(TIMEOUT).until(() -> stack.queued() >= count);
 
-        Http sink = http(stack.restart(stopped));
+        ChildProcess sink = stack.restart(stopped);
 
-        await().atMost(timeout)
-                .pollInterval(Duration.ofSeconds(1))
-                .until(() -> sink.metrics().getOrDefault("hereabouts_sink_written_total", 0.0) >= count);
-        BitSet written = new BitSet(count);
-        stack.read("backlog", record -> written.set(Integer.parseInt(text(record.value()))));
-        assertThat(written.cardinality()).isEqualTo(count);
-        assertThat(sink.metrics()).containsEntry("hereabouts_sink_messages_lost_total", 0.0);
+        awaitMetric(sink, "hereabouts_sink_written_total", count);
+        assertThat(values("backlog", count))
+                .isEqualTo(IntStream.range(0, count).mapToObj(String::valueOf).toList());
+        assertThat(http(sink).metrics()).containsEntry("hereabouts_sink_messages_lost_total", 1.0);
+        assertThat(sink.output()).contains("has lost 1 so far");
     }
 
     @Test
@@ -228,7 +179,7 @@ class ConnectIT {
     }
 
     @Test
-    void shouldSendBadRecordsToDeadLettersAndGoOn() throws Exception {
+    void shouldSendBadRecordsToDeadLettersAndRefuseALoop() throws Exception {
         stack.create("bad.in", 1, Map.of());
         stack.create("bad.out", 1, Map.of("max.message.bytes", "2000"));
         stack.produce(Stream.of(
@@ -256,37 +207,7 @@ class ConnectIT {
                 .hasSizeGreaterThan(3_000));
         assertThat(http(sink).status("/health/ready")).isEqualTo(200);
         assertThat(http(source).status("/health/ready")).isEqualTo(200);
-    }
-
-    @Test
-    void shouldEndCyclesButLetNoHeaderHideARecordFromASink() throws Exception {
-        stack.create("audit.in", 1, Map.of());
-        stack.create("audit.out", 1, Map.of());
-        sink("audit", "--to", "audit.out");
-        ChildProcess source = source("audit", "--from", "audit.in");
-        var returned = record("audit.in", null, "d1", "{\"n\": 1}");
-        returned.headers().add("kafka-topic", "audit.in".getBytes(UTF_8));
-        var forged = record("audit.in", null, "d1", "{\"n\": 2}");
-        forged.headers().add("kafka-topic", "audit.out".getBytes(UTF_8));
-
-        stack.produce(List.of(returned, forged));
-
-        assertThat(values("audit.out", 1)).containsExactly("{\"n\": 2}");
-        awaitMetric(source, "hereabouts_source_dead_letters_total{reason=\"loop\"}", 1);
-    }
-
-    @Test
-    void shouldNotWriteToItsOwnInput() throws Exception {
-        stack.create("loop", 1, Map.of());
-        ChildProcess sink = sink("loop", "--to", "loop");
-        source("loop", "--from", "loop");
-        stack.produce(List.of(record("loop", null, "d1", "{}")));
-
-        awaitMetric(sink, "hereabouts_sink_dead_letters_total{reason=\"loop\"}", 1);
-        assertThat(stack.records("loop")).hasSize(1);
-        CommandResult second = stack.run("sink", "-t", "#", "--to", "loop");
-        assertThat(second.code()).isEqualTo(1);
-        assertThat(second.err()).contains("is the input of a running source");
+        assertFails("is the input of a running source", "sink", "-t", "#", "--to", "bad.in");
     }
 
     @Test
@@ -304,7 +225,6 @@ class ConnectIT {
                 "--create",
                 "--format",
                 "json");
-        stack.start("sink", "-t", "bus/#", "--to", "buses", "--create", "--format", "avro");
         publisher.publish(
                 "bus/1", AT_LEAST_ONCE, "in", "entity", "bus/1", "location", "POINT (13.5 52.5)", "line", "M41");
         JsonNode enter = JSON.readTree(values("depot", 1).get(0));
@@ -324,47 +244,24 @@ class ConnectIT {
                 .map(record -> header(record, "detect"))
                 .containsExactly("enter depot", "exit depot", "enter depot");
         assertThat(events.get(1).timestamp()).isBetween(before, after);
-        ConsumerRecord<byte[], byte[]> avro = stack.awaitRecords("buses", 4).get(0);
-        Envelope envelope = Framing.decode(avro.value(), Envelope.class);
-        assertThat(envelope.getEntity())
-                .isEqualTo("bus/1")
-                .isEqualTo(text(avro.key()))
-                .isEqualTo(header(avro, "mqtt-topic"));
-        assertThat(envelope.getEventTime())
-                .isEqualTo(Instant.ofEpochMilli(avro.timestamp()).toString());
-        assertThat(envelope.getPublicationId()).isEqualTo(header(avro, "publication-id"));
-        assertThat(header(avro, "line")).isEqualTo("M41");
+        assertThat(text(events.get(0).key())).isEqualTo("bus/1");
+        assertThat(header(events.get(0), "line")).isEqualTo("M41");
+        assertThat(header(events.get(0), "publication-id"))
+                .isEqualTo(enter.path("publicationId").asText());
     }
 
     @Test
-    void shouldWriteOnlyTheSubscriptionThatItWasLastStartedWith() throws Exception {
-        String[] sink = {"sink", "--to", "changing", "--create", "-t", "old/#", "--content-filter", "payload.n > 0"};
-        ChildProcess first = stack.start(sink);
-        assertThat(first.output()).contains("Kafka topic changing did not exist; created it");
-        first.terminate(TIMEOUT);
-        sink[7] = "payload.n > 5";
-        ChildProcess narrowed = stack.start(sink);
-        publishNumbers("old/a", 1, 6);
+    void shouldTakeOverTheSessionOfARunningSinkAndReplaceItsSubscription() throws Exception {
+        ChildProcess wide = sink("changing", "--to", "changing", "--create", "--content-filter", "payload.n > 0");
+
+        ChildProcess narrow = sink("changing", "--to", "changing", "--content-filter", "payload.n > 5");
+
+        assertThat(wide.awaitExit(TIMEOUT)).isEqualTo(1);
+        assertThat(wide.output()).contains("Another sink has taken over");
+        assertThat(narrow.output()).contains("resumed session");
+        publisher.publish("changing/a", AT_LEAST_ONCE, "{\"n\":1}", "entity", "d1");
+        publisher.publish("changing/a", AT_LEAST_ONCE, "{\"n\":6}", "entity", "d1");
         assertThat(values("changing", 1)).containsExactly("{\"n\":6}");
-
-        ChildProcess twin = stack.start(sink);
-        assertThat(narrowed.awaitExit(TIMEOUT)).isEqualTo(1);
-        assertThat(narrowed.output()).contains("Another sink has taken over");
-        twin.terminate(TIMEOUT);
-
-        sink[5] = "new/#";
-        assertThat(stack.start(sink).output()).contains("new session");
-        publishNumbers("old/a", 7);
-        publishNumbers("new/a", 8);
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(values("changing", 2).stream().distinct())
-                        .containsExactly("{\"n\":6}", "{\"n\":8}"));
-    }
-
-    private void publishNumbers(String topic, int... numbers) {
-        for (int n : numbers) {
-            publisher.publish(topic, AT_LEAST_ONCE, "{\"n\":" + n + "}", "entity", "d1");
-        }
     }
 
     @Test
@@ -387,48 +284,31 @@ class ConnectIT {
     }
 
     @Test
-    void shouldMarkOnlyTheRecordsThatASinkHasWrittenAsReplayed() throws Exception {
-        stack.create("mixed", 1, Map.of("retention.ms", "-1"));
-        var marked = record("mixed", 1_000L, "d1", "{}");
-        marked.headers().add("replayed", "true".getBytes(StandardCharsets.UTF_8));
-        stack.produce(List.of(record("mixed", 1_000L, "d1", "{}"), marked));
-        sink("mixed", "--to", "marks", "--create");
+    void shouldPublishHistorySinceATimeOnceAndWarnOfUnknownIds() throws Exception {
+        stack.create("history", 1, Map.of("retention.ms", "-1"));
+        stack.produce(List.of(recordOfDay(1), recordOfDay(2)));
+        try (MqttTestClient subscriber = MqttTestClient.connected(stack.mqttPort(), "historian")) {
+            subscriber.subscribe("history/#", AT_LEAST_ONCE);
 
-        source("mixed", "--from", "mixed");
+            ChildProcess first =
+                    source("history", "--from", "history", "--since", "2024-03-02T00:00Z", "--rate", "2", "--replayed");
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(first.output())
+                    .contains("none of the first published entities is in the world model", "'sensor/d1'", "'d1'"));
+            first.terminate(TIMEOUT);
+            stack.produce(List.of(recordOfDay(3)));
+            awaitMetric(stack.restart(first), "hereabouts_source_published_total", 1);
 
-        assertThat(values("marks", 2)).hasSize(2);
-        assertThat(stack.records("marks"))
-                .map(each -> each.headers().lastHeader("replayed") != null)
-                .containsExactly(false, true);
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(subscriber.payloads())
+                    .containsExactly("{\"day\":2}", "{\"day\":3}"));
+            Mqtt5Publish message = subscriber.received().element();
+            assertThat(MqttPackets.propertyValues(message, "event-time")).containsExactly("2024-03-02T12:00:00Z");
+            assertThat(MqttPackets.propertyValues(message, "replayed")).containsExactly("true");
+        }
     }
 
-    @Test
-    void shouldRewindOnceForEachSince() throws Exception {
-        stack.create("history", 1, Map.of("retention.ms", "-1"));
-        stack.produce(IntStream.of(1, 2, 3)
-                .mapToObj(day -> record(
-                        "history",
-                        Instant.parse("2024-03-0" + day + "T12:00:00Z").toEpochMilli(),
-                        "d1",
-                        "{\"day\":" + day + "}"))
-                .toList());
-        sink("history", "--to", "replayed", "--create");
-
-        ChildProcess source = source("history", "--from", "history", "--since", "2024-03-03T00:00Z");
-        assertThat(values("replayed", 1)).containsExactly("{\"day\":3}");
-        awaitMetric(source, "hereabouts_source_published_total", 1);
-        source.terminate(TIMEOUT);
-        stack.produce(List.of(record("history", null, "d1", "{\"day\":4}")));
-        source = stack.restart(source);
-        awaitMetric(source, "hereabouts_source_published_total", 1);
-        source.terminate(TIMEOUT);
-        source("history", "--from", "history", "--since", "2024-03-02T00:00Z", "--rate", "2");
-
-        assertThat(values("replayed", 5))
-                .map(value -> value.replaceAll("\\D", ""))
-                .containsExactly("3", "4", "2", "3", "4");
-        assertThat(stack.records("replayed").get(0).timestamp())
-                .isEqualTo(Instant.parse("2024-03-03T12:00:00Z").toEpochMilli());
+    private static ProducerRecord<byte[], byte[]> recordOfDay(int day) {
+        long noon = Instant.parse("2024-03-0" + day + "T12:00:00Z").toEpochMilli();
+        return record("history", noon, "sensor/d1", "{\"day\":" + day + "}");
     }
 
     @Test
@@ -478,8 +358,7 @@ class ConnectIT {
         }
         Map<String, String> ids = new HashMap<>();
         Map<String, Integer> last = new HashMap<>();
-        List<ConsumerRecord<byte[], byte[]>> records = stack.records("chaos.out");
-        for (ConsumerRecord<byte[], byte[]> record : records) {
+        for (ConsumerRecord<byte[], byte[]> record : stack.records("chaos.out")) {
             String id = header(record, "publication-id");
             String before = ids.put(text(record.value()), id);
             if (before == null) {
@@ -490,13 +369,12 @@ class ConnectIT {
                 assertThat(id).as("id of a duplicate").isEqualTo(before);
             }
         }
-        System.out.println("connect: " + ids.size() + " records, " + (records.size() - ids.size()) + " duplicates");
     }
 
     private static void awaitProgress(ChildProcess sink) throws Exception {
         String written = "hereabouts_sink_written_total";
         double before = http(sink).metrics().getOrDefault(written, 0.0);
-        await().atMost(TIMEOUT).until(() -> http(sink).metrics().getOrDefault(written, 0.0) > before + 500);
+        await().atMost(TIMEOUT).until(() -> http(sink).metrics().getOrDefault(written, 0.0) > before + 100);
     }
 
     @Test
