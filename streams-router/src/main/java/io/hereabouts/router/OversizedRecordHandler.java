@@ -46,7 +46,7 @@ public final class OversizedRecordHandler implements ProductionExceptionHandler 
         }
         Owner router = requireNonNull(owner);
         if (!record.topic().equals(router.deadLetters())) {
-            router.metrics().deliveryTooLarge();
+            router.metrics().deliveryRejected();
         }
         LOG.error(
                 "Dropped a record that exceeds max.message.bytes of Kafka topic {}; see 'hereabouts topics check'",

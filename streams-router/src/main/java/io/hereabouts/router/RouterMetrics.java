@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -29,6 +30,7 @@ final class RouterMetrics {
     private final MeterRegistry registry;
     private final LongAdder publications = new LongAdder();
     private final LongAdder deliveries = new LongAdder();
+    private final AtomicLong reportedDeliveries = new AtomicLong();
     private final LongAdder unmatched = new LongAdder();
     private final Counter applied;
     private final Counter fenced;
@@ -51,7 +53,12 @@ final class RouterMetrics {
     RouterMetrics(MeterRegistry registry) {
         this.registry = registry;
         counter("hereabouts.router.publications", publications);
-        counter("hereabouts.router.deliveries", deliveries);
+        // A rejected delivery is subtracted, but Prometheus would mistake a counter that decreases for a restart.
+        FunctionCounter.builder(
+                        "hereabouts.router.deliveries",
+                        deliveries,
+                        written -> reportedDeliveries.accumulateAndGet(written.sum(), Math::max))
+                .register(registry);
         counter("hereabouts.router.unmatched", unmatched);
         this.applied = registry.counter("hereabouts.router.applied");
         this.fenced = registry.counter("hereabouts.router.fenced");
@@ -144,6 +151,12 @@ final class RouterMetrics {
     }
 
     void deliveryTooLarge() {
+        tooLarge.increment();
+    }
+
+    /** Counts a {@link #delivery} as dropped and no longer as written, because Kafka has rejected it as too large. */
+    void deliveryRejected() {
+        deliveries.decrement();
         tooLarge.increment();
     }
 

@@ -20,6 +20,28 @@ class RouterMetricsTest {
         assertThat(lag()).isEqualTo(12);
     }
 
+    @Test
+    void shouldCountARejectedDeliveryOnlyAsDroppedWithoutDecreasingACounter() {
+        metrics.delivery();
+        metrics.deliveryRejected();
+        assertThat(deliveries()).isZero();
+
+        metrics.delivery();
+        assertThat(deliveries()).isOne();
+        metrics.deliveryRejected();
+        assertThat(deliveries()).as("was read before the rejection").isOne();
+
+        metrics.delivery();
+        assertThat(deliveries()).isOne();
+        assertThat(registry.counter("hereabouts.router.dropped", "reason", "delivery_too_large")
+                        .count())
+                .isEqualTo(2);
+    }
+
+    private double deliveries() {
+        return registry.get("hereabouts.router.deliveries").functionCounter().count();
+    }
+
     private double lag() {
         return registry.get("hereabouts.router.lag").gauge().value();
     }
