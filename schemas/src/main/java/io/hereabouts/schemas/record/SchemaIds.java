@@ -60,6 +60,7 @@ public final class SchemaIds {
      */
     public static final int BASE = 1_000_000_000;
 
+    // Version 1.0.0 used BASE + 17 and BASE + 20. Never assign them again: such records may still be in Kafka.
     public static final int PUBLICATION = BASE + 1;
     public static final int INTEREST_REQUEST = BASE + 2;
     public static final int SLICE = BASE + 3;

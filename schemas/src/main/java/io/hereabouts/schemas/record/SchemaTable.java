@@ -92,9 +92,13 @@ final class SchemaTable {
     /** Returns the schema with this id, whether it is current, retired or next. */
     Schema schemaOf(int id) throws UndecodableException {
         int slot = id - SchemaIds.BASE;
-        Schema schema = slot >= 0 && slot < SLOTS ? slots[slot] : null;
-        if (schema == null) {
+        if (slot < 0 || slot >= SLOTS) {
             throw new UndecodableException("unknown schema id " + id);
+        }
+        Schema schema = slots[slot];
+        if (schema == null) {
+            throw new UndecodableException("unknown schema id " + id
+                    + "; a version of Hereabouts that is too old or too new wrote the record");
         }
         return schema;
     }

@@ -130,7 +130,7 @@ class SchemaIdsTest {
     void shouldNotKnowARetiredSchemaThatIsNotInTheTable() {
         assertThatThrownBy(() -> Framing.decode(writtenWith(withoutNullableFields())))
                 .isInstanceOf(UndecodableException.class)
-                .hasMessage("unknown schema id " + OLD);
+                .hasMessageStartingWith("unknown schema id " + OLD + "; a version of Hereabouts that is too old");
     }
 
     /** In a rolling upgrade, a process reads records from processes that were upgraded before it. */
