@@ -96,8 +96,8 @@ public final class Hereabouts {
     /**
      * Returns the tree of commands.
      *
-     * @param more the picocli classes of further top-level commands, which a tool such as {@code perf} adds.
-     *     They replace commands of the same name.
+     * @param more the picocli classes of further top-level commands, such as {@code perf}. Each replaces the command of
+     *     the same name.
      */
     public static CommandLine commandLine(Class<?>... more) {
         CommandLine commands = new CommandLine(new Hereabouts());

@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
         footer = {"hereabouts perf e2e publish", "hereabouts perf chaos --minutes 5"})
 public final class PerfCommand {
 
-    /** Runs the {@code hereabouts} command with {@code perf} as a further subcommand. */
+    /** Runs the {@code hereabouts} command with this class in place of its placeholder for {@code perf}. */
     public static void main(String[] args) {
         Hereabouts.run(Hereabouts.commandLine(PerfCommand.class), args);
     }

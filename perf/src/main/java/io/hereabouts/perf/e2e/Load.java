@@ -469,7 +469,6 @@ final class Load implements AutoCloseable {
     private void publish(PacketWriter to, Round round, Template template, int sequence, long due) throws IOException {
         byte[] payload = new PayloadHeader(plan.run(), round.number(), sequence, due).payload(plan.payload());
         round.published(template.copies());
-
         template.publisher().publish(to, plan.qos(), template.topic(), template.properties(), payload);
     }
 
@@ -495,7 +494,6 @@ final class Load implements AutoCloseable {
         public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
             Round round = current;
             int entity = entity(topic);
-
             boolean wanted =
                     entity >= 0 && plan.subscribers().get(subscriber).wants().test(entity);
             PayloadHeader header = PayloadHeader.of(payload).orElse(null);

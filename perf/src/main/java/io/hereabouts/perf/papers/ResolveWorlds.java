@@ -22,10 +22,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * The same world model in memory and in a temporary PostGIS database. Closing it
- * drops the database.
- */
+/** The same world model in memory and in a temporary PostGIS database. Closing it drops the database. */
 final class ResolveWorlds implements AutoCloseable {
 
     static final ResolutionLimits LIMITS = new ResolutionLimits(10_000_000, Duration.ofMinutes(10));
@@ -46,7 +43,6 @@ final class ResolveWorlds implements AutoCloseable {
             throws MeasurementException, InterruptedException {
         TemporaryDatabase database = TemporaryDatabase.create(server);
         try {
-
             PostgisWorld postgis =
                     PostgisWorld.open(PostgisConnection.of(database.url(), server.user(), server.password()), LIMITS);
             ResolveWorlds worlds = new ResolveWorlds(database, postgis);

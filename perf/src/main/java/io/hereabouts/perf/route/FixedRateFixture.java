@@ -156,7 +156,6 @@ final class FixedRateFixture implements AutoCloseable {
         FixedRateLoad load = inputs.sendAtRate(publications, rate);
         List<Second> watched = new ArrayList<>();
         try (load) {
-
             StreamThreads threads = router.threads();
             while (watched.size() < seconds) {
                 Second second = watch(router, threads, load, rate);

@@ -14,8 +14,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads the output of a router, and counts it for the invariants. A router must
- * deliver each publication once to each edge, with the handles of all neighborhoods of its entity.
+ * Reads the output of a router, and counts it for the invariants. A router must deliver each publication once to each
+ * edge, with the handles of all neighborhoods of its entity.
  */
 final class RouteAudit {
 

@@ -76,7 +76,6 @@ final class RouteFixture implements AutoCloseable {
                 .toList();
         Map<TopicPartition, Long> begin = Map.copyOf(reader.consumer().endOffsets(outputs));
         Map<TopicPartition, Long> end = new HashMap<>();
-
         begin.forEach((partition, offset) -> end.put(partition, offset + records));
         RouterConfig config = kafka.router(topics, "router-" + routerRuns++);
         commitFilterOffsets(config);

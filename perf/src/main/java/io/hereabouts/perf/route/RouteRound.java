@@ -11,9 +11,9 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The figures of one run of a router over all publications. The first tenth of the publications is not
- * measured, so that joining the consumer group and loading the filters do not count. Both figures are NaN if a round is
- * so small that it was over before the measurement began.
+ * The figures of one run of a router over all publications. The first tenth of the publications is not measured, so
+ * that joining the consumer group and loading the filters do not count. Both figures are NaN if a round is so small
+ * that it was over before the measurement began.
  *
  * @param cpuMicros the CPU time of the stream threads per publication, in microseconds
  * @param recordsPerSecond the publications per second, timed until all output is in Kafka

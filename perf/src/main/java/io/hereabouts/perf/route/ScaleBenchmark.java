@@ -85,7 +85,6 @@ final class ScaleBenchmark extends Benchmark {
             vary("edges", edges, n -> workload(fixed, n, NEIGHBORHOODS), kafka, result);
             vary("neighborhoods", neighborhoods, n -> workload(fixed, 1, n), kafka, result);
             try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "instances", fixed)) {
-
                 new ScaleOut(fixture, rate, seconds, progress)
                         .measure(workload(fixed, 1, NEIGHBORHOODS), instances, result);
             }
@@ -113,7 +112,6 @@ final class ScaleBenchmark extends Benchmark {
         try {
             for (int size : sizes) {
                 progress.line(dimension + " " + size + ": writing");
-
                 fixtures.add(RouteFixture.write(dimension + size, workloads.apply(size), kafka));
             }
             List<List<RouteRound>> measured = takeTurns(dimension, sizes, fixtures);

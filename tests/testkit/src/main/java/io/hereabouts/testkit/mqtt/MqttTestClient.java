@@ -194,16 +194,6 @@ public final class MqttTestClient implements AutoCloseable {
                         e == null ? Ack.granted(suback.getReasonCodes().get(0).getCode()) : Ack.of(e));
     }
 
-    /** Unsubscribes from one neighborhood of a topic filter. */
-    public CompletableFuture<Ack> unsubscribeAsync(String topicFilter, String neighborhoodId) {
-        return client.unsubscribeWith()
-                .topicFilter(topicFilter)
-                .userProperties(MqttPackets.userProperties("neighborhood-id", neighborhoodId))
-                .send()
-                .handle((unsuback, e) ->
-                        e == null ? new Ack(unsuback.getReasonCodes().get(0).getCode(), "") : Ack.of(e));
-    }
-
     /** Publishes with one user property {@code entity} for each of these entities. */
     public CompletableFuture<Ack> publishAsync(String topic, int qos, String payload, String... entities) {
         String[] userProperties = Arrays.stream(entities)
