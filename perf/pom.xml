@@ -95,6 +95,8 @@
                 </goals>
                 <phase>package</phase>
                 <configuration>
+                  <!-- The script hereabouts skips the assemblies of all other modules. -->
+                  <skipAssembly>false</skipAssembly>
                   <finalName>hereabouts</finalName>
                   <appendAssemblyId>false</appendAssemblyId>
                   <attach>false</attach>
