@@ -170,8 +170,10 @@ public final class Console implements AutoCloseable, HealthCheck {
         javalin.jetty.modifyHttpConfiguration(http -> {
             http.setRequestHeaderSize(MAX_HEADER_BYTES);
             // Entity ids appear in paths and may contain any character. Allowing that is safe, because a decoded
-            // path is never used as a file name.
-            http.setUriCompliance(UriCompliance.LEGACY.with("ids", UriCompliance.Violation.SUSPICIOUS_PATH_CHARACTERS));
+            // path is never used as a file name. Escapes such as %u0041 are not standard, and Javalin fails on them.
+            http.setUriCompliance(UriCompliance.LEGACY
+                    .with("ids", UriCompliance.Violation.SUSPICIOUS_PATH_CHARACTERS)
+                    .without("ids", UriCompliance.Violation.UTF16_ENCODINGS));
         });
         javalin.requestLogger.http((http, millis) -> metrics.counter(
                         "hereabouts.console.requests", "status", String.valueOf(http.statusCode()))
