@@ -200,9 +200,9 @@
         <groupId>io.javalin</groupId>
         <artifactId>javalin</artifactId>
         <version>7.2.3</version>
-        <!-- The console registers its handlers in code, so Jetty's annotation scanning is not needed. -->
+        <!-- The console uses no WebSockets. Without this library, Javalin is a plain servlet. -->
         <exclusions>
-          <exclusion><groupId>org.eclipse.jetty.ee10</groupId><artifactId>jetty-ee10-annotations</artifactId></exclusion>
+          <exclusion><groupId>org.eclipse.jetty.ee10.websocket</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency>

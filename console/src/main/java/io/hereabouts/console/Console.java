@@ -2,9 +2,8 @@ package io.hereabouts.console;
 
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.ApiDefinition;
-import io.hereabouts.console.http.JsonErrorHandler;
+import io.hereabouts.console.http.JavalinServer;
 import io.hereabouts.console.http.Logins;
-import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.http.SameOrigin;
 import io.hereabouts.console.live.LiveApi;
@@ -25,18 +24,12 @@ import io.hereabouts.console.world.WorldChanges;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
-import io.hereabouts.runtime.http.BoundedConnector;
-import io.hereabouts.runtime.http.BufferingHandler;
+import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.Shares;
-import io.hereabouts.runtime.ops.AddressAdvice;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.world.WorldModel;
-import io.javalin.Javalin;
-import io.javalin.config.JavalinConfig;
-import io.javalin.json.JavalinJackson;
-import io.javalin.util.JavalinException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -45,7 +38,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.jetty.http.UriCompliance;
 
 /**
  * The HTTP server of the web console. It serves the console's page, the JSON API under {@code /api}, and OGC API -
@@ -53,13 +45,12 @@ import org.eclipse.jetty.http.UriCompliance;
  */
 public final class Console implements AutoCloseable, HealthCheck {
 
-    private static final int MAX_HEADER_BYTES = 64 << 10;
     private static final int MAX_MQTT_CLIENTS = 32;
 
     private final Started started = new Started();
     private final ConsoleConfig config;
     private final LatestState state;
-    private final Javalin server;
+    private final HttpServer server;
 
     private Console(ConsoleConfig config, WorldModel world, WorldChanges changes, MeterRegistry metrics)
             throws IOException {
@@ -70,11 +61,10 @@ public final class Console implements AutoCloseable, HealthCheck {
             Gauge.builder("hereabouts.console.clients", live::inUse).register(metrics);
             this.state = started.add(LatestState.follow(config.kafka(), config.topics(), world, metrics));
             RecentEvents events = started.add(RecentEvents.follow(config.kafka(), config.topics()));
-            this.server = Javalin.create(javalin -> {
-                configure(javalin, metrics);
-                javalin.routes.before(new SameOrigin(config));
-                logins.addTo(javalin.routes);
-                Routes routes = new Routes(javalin.routes, logins);
+            this.server = JavalinServer.start(config.host(), config.port(), metrics, javalin -> {
+                javalin.before(new SameOrigin(config));
+                logins.addTo(javalin);
+                Routes routes = new Routes(javalin, logins);
                 routes.enforce("/api", new ApiDefinition(Console.class));
                 IndexedWorld indexed =
                         new IndexedWorld(world, Runtime.getRuntime().maxMemory() / 3);
@@ -97,9 +87,9 @@ public final class Console implements AutoCloseable, HealthCheck {
                 started.add(new OperationsApi(config, world)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);
 
-                StaticFiles.addTo(javalin.routes);
+                StaticFiles.addTo(javalin);
             });
-            listen();
+            started.add(server);
         } catch (IOException | RuntimeException e) {
             started.close();
             throw e;
@@ -132,7 +122,7 @@ public final class Console implements AutoCloseable, HealthCheck {
 
     @Override
     public Optional<String> dead() {
-        return server.jettyServer().server().isFailed() ? Optional.of("the HTTP server has failed") : state.dead();
+        return server.hasFailed() ? Optional.of("the HTTP server has failed") : state.dead();
     }
 
     /**
@@ -157,36 +147,5 @@ public final class Console implements AutoCloseable, HealthCheck {
                                         "hereabouts.console.security.reloads", "outcome", outcome)
                                 .increment())));
         return new HttpAuthenticator(access, new Audit(clock));
-    }
-
-    private void configure(JavalinConfig javalin, MeterRegistry metrics) {
-        javalin.startup.showJavalinBanner = false;
-        javalin.startup.showOldJavalinVersionWarning = false;
-        javalin.startup.startupWatcherEnabled = false;
-        javalin.jsonMapper(new JavalinJackson(Request.JSON, false));
-        javalin.jetty.addConnector((jetty, http) -> new BoundedConnector(jetty, http, config.host(), config.port()));
-        javalin.jetty.modifyServer(jetty -> jetty.setHandler(new BufferingHandler(Request.MAX_BODY_BYTES)));
-        javalin.jetty.modifyServer(jetty -> jetty.setErrorHandler(new JsonErrorHandler()));
-        javalin.jetty.modifyHttpConfiguration(http -> {
-            http.setRequestHeaderSize(MAX_HEADER_BYTES);
-            // Entity ids appear in paths and may contain any character. Allowing that is safe, because a decoded
-            // path is never used as a file name. Escapes such as %u0041 are not standard, and Javalin fails on them.
-            http.setUriCompliance(UriCompliance.LEGACY
-                    .with("ids", UriCompliance.Violation.SUSPICIOUS_PATH_CHARACTERS)
-                    .without("ids", UriCompliance.Violation.UTF16_ENCODINGS));
-        });
-        javalin.requestLogger.http((http, millis) -> metrics.counter(
-                        "hereabouts.console.requests", "status", String.valueOf(http.statusCode()))
-                .increment());
-    }
-
-    private void listen() throws IOException {
-        try {
-            server.start(config.host(), config.port());
-        } catch (JavalinException e) {
-            throw new IOException(
-                    AddressAdvice.cannotListen(config.host(), config.port(), "console", "console.port", e), e);
-        }
-        started.add(server::stop);
     }
 }

@@ -1,7 +1,7 @@
 package io.hereabouts.console.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.runtime.http.BufferingHandler;
+import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.QueryParameters;
 import io.javalin.http.Context;
@@ -77,7 +77,7 @@ public final class ApiDefinition implements Handler {
         Operation operation = operations.getOrDefault(key(method.name(), endpoint.path), UNDOCUMENTED);
         http.attribute(PARAMETERS, operation.parameters().parse(http.queryString()));
         if (!operation.takesBody()
-                && http.req().getAttribute(BufferingHandler.BODY) instanceof byte[] body
+                && http.req().getAttribute(HttpServer.BODY) instanceof byte[] body
                 && body.length > 0) {
             throw new HttpStatusException(
                     400, "body: " + http.method() + " " + http.path() + " does not accept a body");

@@ -17,7 +17,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.http.AnswerBudget;
-import io.hereabouts.runtime.http.BufferingHandler;
+import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.schemas.geometry.GeometryCodec;
@@ -165,7 +165,7 @@ public final class Request {
      * Returns the body, or rejects it with status 413 if it exceeds {@code maxBytes}, even if it was sent in chunks.
      */
     private static byte[] bytes(Context http, int maxBytes) {
-        byte[] body = (byte[]) http.req().getAttribute(BufferingHandler.BODY);
+        byte[] body = (byte[]) http.req().getAttribute(HttpServer.BODY);
         if (body.length > maxBytes) {
             throw new HttpStatusException(413, "body: is larger than " + maxBytes + " bytes");
         }

@@ -47,7 +47,7 @@ public final class Routes {
     private final Logins logins;
 
     /**
-     * Limits the concurrent API requests to 128, so that enough of Javalin's 250 threads remain for logins and static
+     * Limits the concurrent API requests to 128, so that enough of the server's 250 threads remain for logins and static
      * files.
      */
     private final Shares requests = new Shares("requests", 128, Duration.ZERO);
@@ -90,13 +90,8 @@ public final class Routes {
      * the caller itself, before it parses any input.
      */
     public void addSelfAuthorizing(HandlerType method, String path, Endpoint endpoint) {
-        Handler handler = http -> {
-            Request request = logins.authenticate(http.status(204));
-            Shares.Permit permit = requests.acquire(request.caller().owner());
-            try (permit) {
-                request.send(endpoint.answer(request));
-            }
-        };
+        Endpoint limited = limited(requests, endpoint);
+        Handler handler = http -> limited.answer(logins.authenticate(http.status(204)));
         if (method.equals(HandlerType.GET)) {
             addGetAndHead(routes, path, handler);
         } else {

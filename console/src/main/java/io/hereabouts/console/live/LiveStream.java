@@ -8,7 +8,7 @@ import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.http.BufferingHandler;
+import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.world.WorldUnavailableException;
 import java.io.IOException;
@@ -60,7 +60,7 @@ final class LiveStream {
      */
     void run(EdgeConnection connection, @Nullable String reason, LiveBuffer buffer, LiveStatus status)
             throws IOException, InterruptedException {
-        request.http().status(200).contentType("application/x-ndjson").header(BufferingHandler.BUFFERING_HEADER, "no");
+        request.http().status(200).contentType("application/x-ndjson").header(HttpServer.BUFFERING_HEADER, "no");
         write(new Subscribed("subscribed", connection.id(), reason));
         String end = null;
         for (long tick = 0; end == null; tick++) {

@@ -8,14 +8,13 @@ import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
-import io.hereabouts.runtime.http.BoundedConnector;
-import io.hereabouts.runtime.http.BufferingHandler;
+import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.javalin.Javalin;
 import io.javalin.http.HandlerType;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -69,17 +68,14 @@ class LoginsTest {
         AccessControl access = started.add(AccessControl.open(
                 config.security().orElseThrow(), new DescriptorParser(config.descriptors()), clock, outcome -> {}));
         Logins logins = new Logins(config, new HttpAuthenticator(Optional.of(access), new Audit(clock)));
-        Javalin server = Javalin.create(javalin -> {
-                    javalin.jetty.addConnector((jetty, http) -> new BoundedConnector(jetty, http, "127.0.0.1", 0));
-                    javalin.jetty.modifyServer(jetty -> jetty.setHandler(new BufferingHandler(Request.MAX_BODY_BYTES)));
-                    logins.addTo(javalin.routes);
-                    new Routes(javalin.routes, logins).addSelfAuthorizing(HandlerType.GET, "/api/slow", request -> {
-                        slowRequests.incrementAndGet();
-                        return slowAnswer.join();
-                    });
-                })
-                .start();
-        started.add(server::stop);
+        HttpServer server = JavalinServer.start("127.0.0.1", 0, new SimpleMeterRegistry(), javalin -> {
+            logins.addTo(javalin);
+            new Routes(javalin, logins).addSelfAuthorizing(HandlerType.GET, "/api/slow", request -> {
+                slowRequests.incrementAndGet();
+                return slowAnswer.join();
+            });
+        });
+        started.add(server);
         started.add(() -> slowAnswer.complete("the test has ended"));
         endpoint = URI.create("http://127.0.0.1:" + server.port() + "/api/session");
     }

@@ -30,7 +30,7 @@ import org.eclipse.jetty.server.ServerConnector;
  * which would lock out the health checks. The server's outermost handler must be a {@link BufferingHandler}.
  * Thread-safe.
  */
-public final class BoundedConnector extends ServerConnector {
+final class BoundedConnector extends ServerConnector {
 
     private static final int MAX_CONNECTIONS = 2_048;
     private static final long MAX_BYTES = 64L << 20;
@@ -45,12 +45,7 @@ public final class BoundedConnector extends ServerConnector {
 
     private long bytes;
 
-    /**
-     * Creates a connector that is not yet listening.
-     *
-     * @param port the port to listen on, or 0 for any free port
-     */
-    public BoundedConnector(Server server, HttpConfiguration http, String host, int port) {
+    BoundedConnector(Server server, HttpConfiguration http, String host, int port) {
         super(server, 1, 1, new HttpConnectionFactory(http));
         // Jetty's header cache would use about 100 kB for each connection.
         http.setHeaderCacheSize(0);

@@ -19,19 +19,7 @@ import org.jspecify.annotations.Nullable;
  * has arrived. It also buffers the whole response, and sends it asynchronously. The server's {@link BoundedConnector}
  * limits the memory of the buffered requests and responses. Thread-safe.
  */
-public final class BufferingHandler extends Handler.Wrapper {
-
-    /**
-     * The name of the request attribute that contains the body as a {@code byte[]}. A body that is longer than the
-     * configured maximum may be incomplete.
-     */
-    public static final String BODY = BufferingHandler.class.getName() + ".body";
-
-    /**
-     * The name of the response header that disables buffering. If its value is {@code no}, each write is sent to the
-     * client at once. The header has the same meaning in nginx.
-     */
-    public static final String BUFFERING_HEADER = "X-Accel-Buffering";
+final class BufferingHandler extends Handler.Wrapper {
 
     /**
      * The maximum size of one write to the socket. Writes are kept small because the JDK keeps, for each thread, a
@@ -47,13 +35,8 @@ public final class BufferingHandler extends Handler.Wrapper {
 
     private final int maxBodyBytes;
 
-    /**
-     * Creates a handler that stops reading a request once its body exceeds a limit.
-     *
-     * @param maxBodyBytes the limit in bytes. The next handler must reject a longer {@link #BODY}, which may be
-     *     incomplete.
-     */
-    public BufferingHandler(int maxBodyBytes) {
+    BufferingHandler(Handler next, int maxBodyBytes) {
+        super(next);
         this.maxBodyBytes = maxBodyBytes;
     }
 
@@ -104,7 +87,7 @@ public final class BufferingHandler extends Handler.Wrapper {
         }
 
         private void answer() {
-            getRequest().setAttribute(BODY, body.toByteArray());
+            getRequest().setAttribute(HttpServer.BODY, body.toByteArray());
             var answered = new Callback.Completable();
             peer.beginWork();
             try {
@@ -126,7 +109,7 @@ public final class BufferingHandler extends Handler.Wrapper {
 
         @Override
         public void write(boolean last, @Nullable ByteBuffer content, Callback callback) {
-            if (getHeaders().contains(BUFFERING_HEADER, "no")) {
+            if (getHeaders().contains(HttpServer.BUFFERING_HEADER, "no")) {
                 super.write(last, content, callback);
                 return;
             }

@@ -1,6 +1,6 @@
 /**
  * The HTTP server of every process, with the limits that protect it from slow or greedy clients. Start reading at
- * {@link io.hereabouts.runtime.http.BufferingHandler}.
+ * {@link io.hereabouts.runtime.http.HttpServer}.
  */
 @NullMarked
 package io.hereabouts.runtime.http;

@@ -1,7 +1,6 @@
 package io.hereabouts.runtime.ops;
 
-import io.hereabouts.runtime.http.BoundedConnector;
-import io.hereabouts.runtime.http.BufferingHandler;
+import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.runtime.http.Shares;
 import io.micrometer.core.instrument.Gauge;
@@ -20,12 +19,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.jetty.http.UriCompliance;
-import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.Server;
-import org.eclipse.jetty.util.component.LifeCycle;
-import org.eclipse.jetty.util.thread.QueuedThreadPool;
-import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+import org.eclipse.jetty.server.handler.ErrorHandler;
 
 /**
  * The HTTP server for operating a process. It serves {@code /metrics} in the Prometheus text format,
@@ -42,8 +36,6 @@ public final class OpsEndpoint implements AutoCloseable {
      */
     private static final int MAX_THREADS = 128;
 
-    private static final int MIN_THREADS = 4;
-
     /**
      * The maximum size of the request line and the headers. It is large because the query string of an {@code explain}
      * request can contain a percent-encoded payload of up to 64 KiB.
@@ -56,32 +48,24 @@ public final class OpsEndpoint implements AutoCloseable {
      */
     private static final String DEFAULT_ROUTE_TARGET = "203.0.113.1";
 
-    private final BoundedConnector connector;
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final JvmGcMetrics collections = new JvmGcMetrics();
     private final InetAddress bound;
-    private final int port;
     private final OpsHandler handler;
-    private final PrometheusMeterRegistry registry;
-    private final JvmGcMetrics collections;
+    private final HttpServer server;
 
-    private OpsEndpoint(BoundedConnector connector, InetAddress bound, ProcessHealth health) {
-        this.connector = connector;
-        this.bound = bound;
-        this.port = connector.getLocalPort();
-        this.registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        this.collections = new JvmGcMetrics();
-        collections.bindTo(registry);
+    private OpsEndpoint(InetSocketAddress at, ProcessHealth health) throws IOException {
+        this.bound = at.getAddress();
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
         Gauge.builder("hereabouts.ready", () -> health.wasReady() ? 1 : 0).register(registry);
-        Server server = connector.getServer();
-        this.handler = new OpsHandler(registry, health, bound.isLoopbackAddress(), server.getThreadPool());
-        var buffering = new BufferingHandler(PublicApi.MAX_BODY_BYTES);
-        buffering.setHandler(handler);
-        server.setHandler(buffering);
-        server.addConnector(connector);
-        LifeCycle.start(server);
+        this.handler = new OpsHandler(registry, health, bound.isLoopbackAddress());
+        var limits = new HttpServer.Limits(MAX_THREADS, MAX_HEADER_BYTES, PublicApi.MAX_BODY_BYTES);
+        this.server = HttpServer.start("hereabouts-http", at, limits, handler, new ErrorHandler());
+        // These metrics are added last, because their listeners would stay in the JVM if the server failed to start.
+        collections.bindTo(registry);
     }
 
     /**
@@ -94,27 +78,12 @@ public final class OpsEndpoint implements AutoCloseable {
         if (at.isUnresolved()) {
             throw new IOException("http.host is '" + address.host() + "', which is not an address of this machine");
         }
-        BoundedConnector connector = connector(at);
         try {
-            connector.open();
+            return new OpsEndpoint(at, health);
         } catch (IOException e) {
             throw new IOException(
                     AddressAdvice.cannotListen(address.host(), address.port(), "http", "http.port", e), e);
         }
-        return new OpsEndpoint(connector, at.getAddress(), health);
-    }
-
-    private static BoundedConnector connector(InetSocketAddress at) {
-        var threads = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
-        threads.setName("hereabouts-http");
-        threads.setDaemon(true);
-        var server = new Server(threads, new ScheduledExecutorScheduler("hereabouts-http-timer", true), null);
-        var http = new HttpConfiguration();
-        http.setRequestHeaderSize(MAX_HEADER_BYTES);
-        // Clients of a schema registry send paths with empty segments. Lenient parsing is safe, because no path is
-        // mapped to a file.
-        http.setUriCompliance(UriCompliance.LEGACY);
-        return new BoundedConnector(server, http, at.getAddress().getHostAddress(), at.getPort());
     }
 
     /**
@@ -179,18 +148,12 @@ public final class OpsEndpoint implements AutoCloseable {
 
     /** Returns the port on which the server listens, which is useful if port 0 was requested. */
     public int port() {
-        return port;
+        return server.port();
     }
 
     @Override
     public void close() {
-        // Jetty fails to stop if the calling thread is interrupted, so the interrupt flag is cleared and restored
-        // afterward.
-        boolean interrupted = Thread.interrupted();
-        LifeCycle.stop(connector.getServer());
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        server.close();
         collections.close();
         registry.close();
     }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.runtime.http.AnswerBudget;
-import io.hereabouts.runtime.http.BufferingHandler;
+import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.runtime.ops.PublicApi.Answer;
@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Dispatches the requests of an {@link OpsEndpoint} to the metrics, the health checks, the routes and the mounted APIs.
  * Thread-safe.
+ *
+ * <p>Unlike the console, this class does not use Javalin. Javalin would add more than 800 classes to the start of every
+ * process, and expects all routes before it starts, whereas health checks are answered before the routes exist.
  */
 final class OpsHandler extends Handler.Abstract {
 
@@ -65,15 +68,13 @@ final class OpsHandler extends Handler.Abstract {
      */
     private static final class SharedAnswer {
         private final Supplier<Answer> answer;
-        private final Executor threads;
         private @Nullable CompletableFuture<Answer> pending;
 
-        SharedAnswer(Supplier<Answer> answer, Executor threads) {
+        SharedAnswer(Supplier<Answer> answer) {
             this.answer = answer;
-            this.threads = threads;
         }
 
-        synchronized CompletableFuture<Answer> get() {
+        synchronized CompletableFuture<Answer> get(Executor threads) {
             if (pending == null || pending.isDone()) {
                 pending = CompletableFuture.supplyAsync(answer, threads);
             }
@@ -81,11 +82,11 @@ final class OpsHandler extends Handler.Abstract {
         }
     }
 
-    OpsHandler(PrometheusMeterRegistry registry, ProcessHealth health, boolean isLoopback, Executor threads) {
+    OpsHandler(PrometheusMeterRegistry registry, ProcessHealth health, boolean isLoopback) {
         this.isLoopback = isLoopback;
         this.health = health;
-        this.metrics = new SharedAnswer(() -> new Answer(200, PROMETHEUS, registry.scrape()), threads);
-        this.readiness = new SharedAnswer(() -> json("ready", health.ready()), threads);
+        this.metrics = new SharedAnswer(() -> new Answer(200, PROMETHEUS, registry.scrape()));
+        this.readiness = new SharedAnswer(() -> json("ready", health.ready()));
     }
 
     void serve(String method, String path, QueryParameters parameters, Route route) {
@@ -102,11 +103,11 @@ final class OpsHandler extends Handler.Abstract {
         String path = Objects.requireNonNullElse(request.getHttpURI().getDecodedPath(), "");
         CompletableFuture<Answer> answer =
                 switch (method + " " + path) {
-                    case "GET /metrics" -> metrics.get();
-                    case "GET /health/ready" -> readiness.get();
+                    case "GET /metrics" -> metrics.get(request.getContext());
+                    case "GET /health/ready" -> readiness.get(request.getContext());
                     default -> CompletableFuture.completedFuture(answer(method, path, request));
                 };
-        var unused = answer.exceptionally(e -> failed(path, e)).thenAccept(ready -> send(ready, response, callback));
+        var unused = answer.exceptionally(e -> failed(request, e)).thenAccept(ready -> send(ready, response, callback));
         return true;
     }
 
@@ -133,7 +134,7 @@ final class OpsHandler extends Handler.Abstract {
             }
             for (var api : apisByPrefix.entrySet()) {
                 if (path.startsWith(api.getKey())) {
-                    byte[] body = (byte[]) request.getAttribute(BufferingHandler.BODY);
+                    byte[] body = (byte[]) request.getAttribute(HttpServer.BODY);
                     return api.getValue()
                             .answer(method, path.substring(api.getKey().length()), body);
                 }
@@ -144,12 +145,12 @@ final class OpsHandler extends Handler.Abstract {
                     TEXT,
                     "unknown path or method; available: /metrics, /health/live, /health/ready" + known + "\n");
         } catch (RuntimeException | IOException e) {
-            return failed(path, e);
+            return failed(request, e);
         }
     }
 
-    private static Answer failed(String path, Throwable failure) {
-        LOG.error("{} failed", path, failure);
+    private static Answer failed(Request request, Throwable failure) {
+        LOG.error("{} failed", request.getHttpURI().getPath(), failure);
         return new Answer(500, TEXT, failure + "\n");
     }
 

@@ -1,0 +1,67 @@
+package io.hereabouts.console.http;
+
+import io.hereabouts.runtime.http.HttpServer;
+import io.hereabouts.runtime.ops.AddressAdvice;
+import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
+import io.javalin.json.JavalinJackson;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
+import org.eclipse.jetty.ee10.servlet.ServletHolder;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.handler.ErrorHandler;
+import org.eclipse.jetty.util.Callback;
+
+/** Runs Javalin, which routes the console's requests, as a servlet in an {@link HttpServer}. Stateless. */
+public final class JavalinServer {
+
+    private static final HttpServer.Limits LIMITS = new HttpServer.Limits(250, 64 << 10, Request.MAX_BODY_BYTES);
+
+    private JavalinServer() {}
+
+    /**
+     * Starts a server with the routes that {@code addRoutes} adds.
+     *
+     * @throws IOException if the server cannot listen on the address; the message names the settings to change
+     */
+    public static HttpServer start(String host, int port, MeterRegistry metrics, Consumer<RoutesConfig> addRoutes)
+            throws IOException {
+        Javalin javalin = Javalin.create(config -> {
+            config.startup.startupWatcherEnabled = false;
+            config.jsonMapper(new JavalinJackson(Request.JSON, false));
+            config.requestLogger.http((http, millis) -> metrics.counter(
+                            "hereabouts.console.requests", "status", String.valueOf(http.statusCode()))
+                    .increment());
+            addRoutes.accept(config.routes);
+        });
+        var servlets = new ServletContextHandler();
+        servlets.addServlet(new ServletHolder(javalin.javalinServlet()), "/*");
+        try {
+            return HttpServer.start(
+                    "hereabouts-console", new InetSocketAddress(host, port), LIMITS, servlets, JavalinServer::refuse);
+        } catch (IOException e) {
+            throw new IOException(AddressAdvice.cannotListen(host, port, "console", "console.port", e), e);
+        }
+    }
+
+    /**
+     * Answers with <code>{"error": "…"}</code> when Jetty refuses a request before it reaches a route, for example
+     * because its path is not UTF-8.
+     */
+    private static boolean refuse(org.eclipse.jetty.server.Request request, Response response, Callback callback)
+            throws IOException {
+        String error = Objects.toString(
+                request.getAttribute(ErrorHandler.ERROR_MESSAGE), HttpStatus.getMessage(response.getStatus()));
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
+        response.write(true, ByteBuffer.wrap(Request.JSON.writeValueAsBytes(Map.of("error", error))), callback);
+        return true;
+    }
+}
