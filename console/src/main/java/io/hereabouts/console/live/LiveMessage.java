@@ -88,7 +88,6 @@ record LiveMessage(
                 .orElse(arrival);
     }
 
-    /** Returns the values of all user properties with this name. */
     static Stream<String> values(Mqtt5Publish publish, String name) {
         return UserProperties.values(publish.getUserProperties(), name).stream();
     }

@@ -49,7 +49,6 @@ final class Documents {
         this.root = root;
     }
 
-    /** Returns the landing page, which links to the other resources. */
     Document landingPage() {
         ObjectNode page = object().put("title", "Hereabouts")
                 .put("description", "The entities of the world model by category, and their latest state");
@@ -60,7 +59,6 @@ final class Documents {
         return new Document(JSON, page);
     }
 
-    /** Returns the conformance classes that this service implements. */
     Document conformance() {
         ObjectNode declaration = object();
         ArrayNode classes = declaration.putArray("conformsTo");

@@ -6,7 +6,6 @@ import java.util.stream.Stream;
 /** The latest state of all entities, in the order of their ids. Implementations are thread-safe. */
 public interface EntityStates {
 
-    /** Returns the number of entities that have a latest state. */
     int size();
 
     /**

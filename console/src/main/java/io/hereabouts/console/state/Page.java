@@ -30,7 +30,6 @@ public record Page(List<Match> matches, @Nullable Cursor next) {
             this.metres = metres;
         }
 
-        /** Returns the entity id. */
         public String id() {
             return entity.id();
         }

@@ -221,7 +221,6 @@ public final class StateTable implements EntityStates {
         return payloadBytes;
     }
 
-    /** Returns the number of entities whose payloads were evicted from memory. */
     synchronized int evicted() {
         return evicted;
     }

@@ -32,7 +32,6 @@ final class UploadFixtures {
         }
     }
 
-    /** Returns {@code head}, then {@code piece} as often as {@code times} says, and then {@code tail}. */
     static byte[] repeated(byte[] head, byte[] piece, int times, byte[] tail) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.writeBytes(head);

@@ -27,7 +27,6 @@ public final class AnswerBudget {
     private final ObjectMapper json;
     private long left;
 
-    /** Creates a budget of {@code bytes} for items that {@code json} will write. */
     public AnswerBudget(ObjectMapper json, long bytes) {
         this.json = json;
         this.left = bytes;

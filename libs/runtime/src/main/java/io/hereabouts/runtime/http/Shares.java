@@ -91,7 +91,6 @@ public final class Shares {
         }
     }
 
-    /** Returns the total number of permits that are currently held. */
     public synchronized int inUse() {
         return held.values().stream().mapToInt(Integer::intValue).sum();
     }
