@@ -555,8 +555,7 @@
                     <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                     <force>true</force>
                     <includedScopes>compile,runtime</includedScopes>
-                    <runOrder>alphabetical</runOrder>
-            <excludedGroups>io.hereabouts</excludedGroups>
+                    <excludedGroups>io.hereabouts</excludedGroups>
                     <!-- Each entry is an SPDX identifier, followed by its spellings in the libraries' POMs. -->
                     <licenseMerges>
                       <licenseMerge>Apache-2.0 | Apache 2.0 | Apache 2.0 License | Apache Licence 2.0 | Apache License 2.0

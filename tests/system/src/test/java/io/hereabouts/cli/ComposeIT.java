@@ -217,7 +217,7 @@ class ComposeIT {
         List<String> words =
                 new ArrayList<>(List.of("env", "TMPDIR=" + Files.createDirectories(directory.resolve(container))));
         environment("edge").forEach((name, value) -> words.add(name + "=" + value));
-        words.add(services.at("/edge/entrypoint/0").asText().replace("/opt/hereabouts", ROOT + "/docker"));
+        words.add(services.at("/edge/entrypoint/0").asText().replace("/opt/hereabouts", ROOT + "/deploy/docker"));
         return words;
     }
 
