@@ -62,6 +62,14 @@ def show_failures(report, failures):
         show(output.read_text("utf-8", "replace").splitlines()[-MAX_OUTPUT_LINES:])
 
 
+def summary(case, failure):
+    """Returns one line with the name of a failed test, the line of the test at which it failed, and the message."""
+    name = case.get("classname").rpartition(".")[2]
+    line = re.search(rf"\({re.escape(name)}\.java(:\d+)\)", failure.text or "")
+    message = " ".join((failure.get("message") or "").split())
+    return f"{name}{line[1] if line else ''} {case.get('name')}: {message}"
+
+
 def skip_reason(skipped):
     """Returns the first line of the reason in a report's element "skipped", without the name of an exception."""
     reason = (skipped.get("message") or skipped.text or "").strip() or "no reason given"
@@ -84,7 +92,8 @@ def main(log_file):
         print("\nSlowest classes:")
         show("%6.1f s  %s" % each for each in seconds[:10])
 
-    passed = failed = skipped = 0
+    passed = skipped = 0
+    failed = []
     for report, suite in suites.items():
         failures = []
         for case in suite.iter("testcase"):
@@ -97,7 +106,7 @@ def main(log_file):
             else:
                 passed += 1
         if failures:
-            failed += len(failures)
+            failed += failures
             show_failures(report, failures)
 
     if errors:
@@ -106,8 +115,11 @@ def main(log_file):
         if causes:
             print("\nBUILD FAILED")
             show(causes[:MAX_MAVEN_LINES])
+    if failed:
+        print("\nFailed tests:")
+        show(summary(case, failure) for case, failure in failed)
     print(f"\nLogs: {os.path.relpath(log_file)}, **/target/*-reports/")
-    print(f"{passed} passed, {failed} failed, {skipped} skipped")
+    print(f"{passed} passed, {len(failed)} failed, {skipped} skipped")
     return 1 if errors or failed else 0
 
 

@@ -36,6 +36,12 @@
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-model</artifactId></dependency>
 
     <dependency>
+      <!-- DependencyRulesTest checks the imports of every module. -->
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-perf</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
