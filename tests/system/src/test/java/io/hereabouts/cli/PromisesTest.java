@@ -1,0 +1,95 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Keeps tests/README.md true. That page names a test of the default tier for each promise of the project. */
+class PromisesTest {
+
+    private static final Path ROOT = Path.of("../..");
+    private static final Pattern GUARD = Pattern.compile("`(\\w+(?:Test|IT))(?:#(\\w+))?`");
+
+    @Test
+    void shouldNameOnlyTestsThatRunByDefault() throws IOException {
+        List<Path> sources = testSources();
+        List<MatchResult> guards =
+                GUARD.matcher(read("tests/README.md")).results().toList();
+        List<String> missing = new ArrayList<>();
+        for (MatchResult guard : guards) {
+            boolean runs = false;
+            for (Path source : sources) {
+                runs |= source.endsWith(guard.group(1) + ".java") && isUntagged(source, guard.group(2));
+            }
+            if (!runs) {
+                missing.add(guard.group());
+            }
+        }
+
+        assertThat(guards).isNotEmpty();
+        assertThat(missing).as("tests that do not exist, or that have a tag").isEmpty();
+    }
+
+    @Test
+    void shouldListEveryGuaranteePaperAndAttacker() throws IOException {
+        String architecture = read("ARCHITECTURE.md");
+        List<String> guarantees = find("(?m)^\\| (?!subject )(.+?) \\|", section(architecture, "Guarantees"));
+        List<String> papers = find("(?m)^### (.+):", section(architecture, "The three papers"));
+        List<String> attackers = find("(?m)^### (An? .+)", section(read("SECURITY.md"), "Threat model"));
+
+        assertThat(List.of(guarantees, papers, attackers)).noneMatch(List::isEmpty);
+        String page = read("tests/README.md");
+        assertThat(find("(?m)^- \\*\\*(.+?)\\*\\*", page))
+                .containsAll(guarantees)
+                .containsAll(papers);
+        assertThat(find("(?m)^### (.+)", page)).containsAll(attackers);
+    }
+
+    /** Tests whether the class has no tag, and has the method without a tag. Without a method, nothing may have one. */
+    private static boolean isUntagged(Path source, String method) throws IOException {
+        String code = Files.readString(source);
+        if (method == null) {
+            return !code.contains("@Tag(");
+        }
+        int declaration = code.indexOf(" void " + method + "(");
+        // A blank line separates the annotations of a method from the previous member.
+        return declaration >= 0
+                && !code.contains("\n@Tag(")
+                && !code.substring(code.lastIndexOf("\n\n", declaration), declaration)
+                        .contains("@Tag(");
+    }
+
+    private static List<Path> testSources() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        for (String module : find("<module>(.+)</module>", read("pom.xml"))) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
+                files.forEach(sources::add);
+            }
+        }
+        return sources;
+    }
+
+    private static String section(String page, String heading) {
+        return find("(?s)\n## " + heading + "\n(.*?)(?:\n## |\\z)", page).get(0);
+    }
+
+    private static List<String> find(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    private static String read(String file) throws IOException {
+        return Files.readString(ROOT.resolve(file));
+    }
+}
