@@ -26,6 +26,8 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
+import io.hereabouts.bridge.subscription.Activations;
+import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.field.group.GroupMember;
 import io.hereabouts.field.group.GroupMetrics;
 import io.hereabouts.field.group.Roaming;
@@ -121,8 +123,10 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 registry);
         var table =
                 new ClientTable(new ClientLocations(config.edge().edgeSettings().locationMaxAge()));
-        var router = new LocalRouter(edgeConfig, loop, edgeMetrics, table, members, demands, gateways::isAnyOnline);
-        var subscriptions = router.subscriptions;
+        var router = new LocalRouter(edgeConfig, loop, edgeMetrics, members, demands, gateways::isAnyOnline);
+        var interests = router.interests;
+        var subscriptions = new Subscriptions(interests, table);
+        var activations = new Activations(interests, subscriptions, table);
         var stored = new JournalSessions(edgeConfig, run, loop, thread, store, space::hasFailed);
         var log = new JournalLog(edgeConfig, loop, thread, store, router);
         var fanOut = new FanOut(
@@ -131,14 +135,18 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 edgeMetrics,
                 new CpuQuotas(),
                 config.edge().names());
-        var shared = SharedSubscriptions.local(loop, edgeMetrics, stored.peers(), fanOut, subscriptions, log);
+        var shared = SharedSubscriptions.local(
+                loop, edgeMetrics, stored.peers(), fanOut, subscriptions, interests.groups(), log);
         var outboxes = new Outboxes(config.edge(), edgeMetrics, loop.clock(), log, fanOut, shared);
-        var retained = new RetainedMessages(edgeConfig, loop, edgeMetrics, journal, log, router, outboxes);
+        var retained = new RetainedMessages(
+                edgeConfig, loop, edgeMetrics, journal, log, router, subscriptions.table(), outboxes);
         var position = stored.checkpoint()
                 .orElseGet(() -> new LogPosition(config.edge().edge(), store.end(), new Watermarks()));
         var dispatcher = new DeliveryDispatcher(
                 table,
                 subscriptions,
+                activations,
+                interests.routers(),
                 outboxes,
                 log,
                 List.of(shared),
@@ -148,7 +156,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 edgeConfig,
                 loop,
                 edgeMetrics,
-                subscriptions,
+                interests,
                 (neighborhood, entity) -> members.contains(neighborhood, entity.value()));
         var backpressure = Backpressure.start(
                 edgeConfig.edge(), run, loop, eventLoops, edgeMetrics, JournalSink.BUFFER_BYTES, () -> space.full()
@@ -182,7 +190,9 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 publishing,
                 sink,
                 table,
+                interests,
                 subscriptions,
+                activations,
                 dispatcher,
                 shared,
                 retained,

@@ -2,11 +2,10 @@ package io.hereabouts.field;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
-import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.field.journal.ParsedRow;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * connected, the client's SUBACK also waits up to 1.5 s for the uplink's SUBACK, so that the client misses no
  * publication from Kafka. Confined to the edge loop.
  */
-final class LocalRouter implements Subscriptions.Requests {
+final class LocalRouter implements Interests.Requests {
     private static final long UPLINK_MILLIS = 1_500;
     private static final long MEMBERS_MILLIS = 10_000;
     private static final String OUTDATED =
@@ -59,7 +58,7 @@ final class LocalRouter implements Subscriptions.Requests {
         }
     }
 
-    final Subscriptions subscriptions;
+    final Interests interests;
 
     private final List<StatusTopics> statusListeners = new CopyOnWriteArrayList<>();
     private final EdgeLoop loop;
@@ -72,7 +71,7 @@ final class LocalRouter implements Subscriptions.Requests {
     private final Map<Long, Request> requests = new LinkedHashMap<>();
 
     /**
-     * Creates the router and its {@link Subscriptions}, and schedules their timers on the edge loop.
+     * Creates the router and its {@link Interests}, and schedules their timers on the edge loop.
      *
      * @param inContact returns whether this edge or another gateway is connected to an uplink; must be thread-safe
      */
@@ -80,7 +79,6 @@ final class LocalRouter implements Subscriptions.Requests {
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
-            ClientTable sessions,
             StoredMembers members,
             Demands demands,
             BooleanSupplier inContact) {
@@ -89,19 +87,17 @@ final class LocalRouter implements Subscriptions.Requests {
         this.members = members;
         this.demands = demands;
         this.inContact = inContact;
-        this.subscriptions = new Subscriptions(
+        this.interests = new Interests(
                 config.edge(),
                 this,
-                sessions,
                 List.of(ParsedRow.GENERATION),
                 config.tuning().retry().toMillis(),
                 0);
         members.onChange(() -> loop.execute(this::advance));
-        loop.every(EdgeLoop.TICK, () -> subscriptions.tick(loop.now()));
+        loop.every(EdgeLoop.TICK, () -> interests.tick(loop.now()));
         loop.every(EdgeLoop.TICK, this::advance);
-        loop.every(Peers.ROUND, () -> subscriptions.neighborhoods().forEach(this::publishStatus));
-        metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", subscriptions.table()::size);
-        metrics.sampledGauge(loop, "hereabouts.edge.interests", subscriptions::interestCount);
+        loop.every(Peers.ROUND, () -> interests.neighborhoods().forEach(this::publishStatus));
+        metrics.sampledGauge(loop, "hereabouts.edge.interests", interests::size);
     }
 
     /** Reports the status of each neighborhood to the listener, once a second and whenever one is subscribed to. */
@@ -196,7 +192,7 @@ final class LocalRouter implements Subscriptions.Requests {
 
     private void answer(long id, ReasonCode code, String reason) {
         requests.remove(id);
-        subscriptions.resolved(id, ParsedRow.GENERATION, code, reason, Map.of());
+        interests.resolved(id, ParsedRow.GENERATION, code, reason, Map.of());
     }
 
     /**

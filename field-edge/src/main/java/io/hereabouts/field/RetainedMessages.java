@@ -61,6 +61,7 @@ final class RetainedMessages implements RetainedSource {
     private final EdgeLoop loop;
     private final JournalLog log;
     private final LocalRouter router;
+    private final SubscriptionTable subscriptions;
     private final Outboxes outboxes;
     private final RetainedSenders senders;
     private final RetainedIndex<Retained> byKey = new RetainedIndex<>();
@@ -76,13 +77,15 @@ final class RetainedMessages implements RetainedSource {
             FieldJournal journal,
             JournalLog log,
             LocalRouter router,
+            SubscriptionTable subscriptions,
             Outboxes outboxes) {
         this.log = log;
         this.loop = loop;
         this.router = router;
+        this.subscriptions = subscriptions;
         this.outboxes = outboxes;
         this.senders = new RetainedSenders(
-                router.subscriptions.table(),
+                subscriptions,
                 outboxes,
                 loop,
                 subscription -> CompletableFuture.completedFuture(matching(subscription)));
@@ -110,27 +113,24 @@ final class RetainedMessages implements RetainedSource {
         if (parsed.relayed().getRetained()) {
             // This retained message from the uplink is new to this edge, so no subscription has received it.
             for (long handle : router.handles(parsed)) {
-                router.subscriptions
-                        .table()
-                        .forEachCandidate(
-                                handle,
-                                parsed.publication().getTopic(),
-                                routed.message().location(),
-                                subscription -> {
-                                    if (!subscription.isShared()
-                                            && subscription.options().retainHandling() <= SEND_IF_NEW) {
-                                        offer(subscription, retained);
-                                    }
-                                });
+                subscriptions.forEachCandidate(
+                        handle,
+                        parsed.publication().getTopic(),
+                        routed.message().location(),
+                        subscription -> {
+                            if (!subscription.isShared()
+                                    && subscription.options().retainHandling() <= SEND_IF_NEW) {
+                                offer(subscription, retained);
+                            }
+                        });
             }
         }
     }
 
     @Override
     public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
-        SubscriptionTable table = router.subscriptions.table();
         Set<Subscription.Key> wanting = granted.stream()
-                .filter(each -> RetainedSenders.wantsRetained(each, table.get(each.key())))
+                .filter(each -> RetainedSenders.wantsRetained(each, subscriptions.get(each.key())))
                 .map(Subscription::key)
                 .collect(Collectors.toCollection(HashSet::new));
         // The lookup waits until the journal's entries are dispatched, because only then is every acknowledged retained

@@ -28,6 +28,8 @@ import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.bridge.session.SessionStore;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
+import io.hereabouts.bridge.subscription.Activations;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -75,7 +77,9 @@ public final class Broker {
             Publishing publishing,
             PublicationLookup lookup,
             ClientTable table,
+            Interests interests,
             Subscriptions subscriptions,
+            Activations activations,
             DeliveryDispatcher dispatcher,
             SharedSubscriptions shared,
             RetainedSource retained,
@@ -88,7 +92,8 @@ public final class Broker {
         this.devices = devices;
         this.security = security;
         this.publishing = publishing;
-        this.statuses = new StatusTopics(config, loop, subscriptions, dispatcher.outboxes()::sendUnstored);
+        this.statuses = new StatusTopics(
+                config, loop, interests, subscriptions.table(), table, dispatcher.outboxes()::sendUnstored);
         this.named = new NamedSubscriptions(loop, metrics, devices, security, subscriptions.table());
         var authorizer = new SessionAuthorizer(config, loop, metrics, security, table, subscriptions.table());
         var wills = new WillWriter(fencing, config, loop, metrics, publishing, security::mayPublishWill);
@@ -104,7 +109,7 @@ public final class Broker {
                 shared,
                 wills,
                 lookup,
-                List.of(retained, authorizer, statuses, named));
+                List.of(activations, retained, authorizer, statuses, named));
         this.sessions = new SessionService(lifecycle, fencing, loop, store, sessionHandling);
         health.checkReadiness(sessions::notReady);
         registerGauges(sessions.directory(), dispatcher);
@@ -112,7 +117,9 @@ public final class Broker {
                 config,
                 loop,
                 metrics,
+                interests,
                 subscriptions,
+                activations,
                 sessions.storage(),
                 retained,
                 List.of(statuses, named, authorizer));

@@ -33,8 +33,10 @@ import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionTopic;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
+import io.hereabouts.bridge.subscription.Activations;
+import io.hereabouts.bridge.subscription.InterestStore;
 import io.hereabouts.bridge.subscription.InterestWriter;
-import io.hereabouts.bridge.subscription.SubscriptionStore;
+import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.ops.HealthCheck;
@@ -96,7 +98,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         Admin admin = Admin.create(config.kafka().base(config.clientId("admin")));
         lifecycle.own(() -> admin.close(Duration.ZERO));
         EdgeProducers producers = EdgeProducers.open(lifecycle, health, config, initial);
-        var interests = new InterestWriter(config, loop, producers.control());
+        var interestWriter = new InterestWriter(config, loop, producers.control());
         this.member = ClusterMember.join(
                 lifecycle,
                 fencing,
@@ -107,7 +109,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 metrics,
                 producers.control(),
                 initial,
-                interests::isFlushed);
+                interestWriter::isFlushed);
         var sessionTopic = new SessionTopic(lifecycle, fencing, config, run, loop, producers.kafkaDown());
 
         // The features that write publications to Kafka, and read deliveries from it.
@@ -121,17 +123,38 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 producers.publications().bufferBytes(),
                 producers.kafkaDown());
         var writer = new PublicationWriter(producers, config.topics().at(initial.published()), backpressure);
-        var store = new SubscriptionStore(lifecycle, fencing, config, loop, metrics, interests, initial, table);
-        var subscriptions = store.subscriptions();
-        var generations = member.followGenerations(initial, writer, subscriptions);
+        var store = new InterestStore(lifecycle, fencing, config, loop, metrics, interestWriter, initial);
+        var interests = store.interests();
+        var subscriptions = new Subscriptions(interests, table);
+        var activations = new Activations(interests, subscriptions, table);
+        var generations = member.followGenerations(initial, writer, interests);
         var logs = new KafkaDeliveryLog(lifecycle, config, loop, admin, generations);
         var fanOut = new FanOut(subscriptions.table(), table, metrics, new CpuQuotas(), config.names());
         var shared = SharedSubscriptions.start(
-                lifecycle, fencing, loop, metrics, sessionTopic.peers(), fanOut, store, writer, logs);
+                lifecycle,
+                fencing,
+                loop,
+                metrics,
+                sessionTopic.peers(),
+                fanOut,
+                subscriptions,
+                interests.groups(),
+                interestWriter,
+                writer,
+                logs);
         var outboxes = new Outboxes(config, metrics, loop.clock(), logs, fanOut, shared);
         var retained = new RetainedPublications(
-                lifecycle, config, loop, metrics, admin, writer, generations, subscriptions, outboxes);
-        var security = new Security(lifecycle, health, config, loop, metrics, subscriptions, generations);
+                lifecycle,
+                config,
+                loop,
+                metrics,
+                admin,
+                writer,
+                generations,
+                interests,
+                subscriptions.table(),
+                outboxes);
+        var security = new Security(lifecycle, health, config, loop, metrics, interests, generations);
         ReplayThrottle replays =
                 lifecycle.own(ReplayThrottle.start(config.kafka(), config.clientId("lag"), () -> config.topics()
                         .at(generations.get().published())));
@@ -148,7 +171,14 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var consumer = new DeliveryConsumer(
                 lifecycle, config, loop, eventLoops, metrics, sessionTopic.checkpoint(), backpressure::passed);
         var dispatcher = new DeliveryDispatcher(
-                table, subscriptions, outboxes, logs, List.of(retained, shared), consumer.start());
+                table,
+                subscriptions,
+                activations,
+                interests.routers(),
+                outboxes,
+                logs,
+                List.of(retained, shared),
+                consumer.start());
 
         // Sessions, subscribing and connections, which are the same on a field edge.
         var broker = new Broker(
@@ -163,7 +193,9 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 publishing,
                 lifecycle.own(new KafkaPublicationLookup(config, generations, retained.retainer())),
                 table,
+                interests,
                 subscriptions,
+                activations,
                 dispatcher,
                 shared,
                 retained,
@@ -183,7 +215,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         // The sessions are restored now, so the edge can begin to serve them.
         store.withdrawStale();
         var control = new ControlRecords(
-                subscriptions, broker.subscribing(), broker.statuses(), metrics, broker.sessions()::interestsChanged);
+                interests, broker.subscribing(), broker.statuses(), metrics, broker.sessions()::interestsChanged);
         consumer.follow(dispatcher, control, shared::capacity);
         retained.start(dispatcher::position);
         this.clients = broker.clients();

@@ -10,7 +10,7 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.RunId;
-import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.schemas.kafka.Generations;
 import java.time.Duration;
@@ -155,9 +155,9 @@ public final class ClusterMember {
      * @param known the generations with which {@code writer} and {@code subscriptions} were created
      * @return a thread-safe supplier of the latest generations
      */
-    public Supplier<Generations> followGenerations(
-            Generations known, PublicationWriter writer, Subscriptions subscriptions) throws InterruptedException {
-        return GenerationChange.follow(lifecycle, health, config, loop, lease, known, writer, subscriptions);
+    public Supplier<Generations> followGenerations(Generations known, PublicationWriter writer, Interests interests)
+            throws InterruptedException {
+        return GenerationChange.follow(lifecycle, health, config, loop, lease, known, writer, interests);
     }
 
     /** Publishes the {@code host:port} of the edge's HTTP endpoint in its lease. Thread-safe. */

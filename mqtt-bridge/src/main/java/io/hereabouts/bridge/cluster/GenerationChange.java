@@ -5,7 +5,7 @@ import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
@@ -33,7 +33,7 @@ final class GenerationChange implements AutoCloseable {
     private final EdgeLoop loop;
     private final TopicCatalogue topics;
     private final PublicationWriter writer;
-    private final Subscriptions subscriptions;
+    private final Interests interests;
     private final Lease lease;
     private final Clock clock;
 
@@ -45,13 +45,13 @@ final class GenerationChange implements AutoCloseable {
             EdgeLoop loop,
             Generations known,
             PublicationWriter writer,
-            Subscriptions subscriptions,
+            Interests interests,
             Lease lease) {
         this.loop = loop;
         this.topics = config.topics();
         this.known = known;
         this.writer = writer;
-        this.subscriptions = subscriptions;
+        this.interests = interests;
         this.lease = lease;
         this.clock = loop.clock();
     }
@@ -65,9 +65,9 @@ final class GenerationChange implements AutoCloseable {
             Lease lease,
             Generations known,
             PublicationWriter writer,
-            Subscriptions subscriptions)
+            Interests interests)
             throws InterruptedException {
-        GenerationChange change = new GenerationChange(config, loop, known, writer, subscriptions, lease);
+        GenerationChange change = new GenerationChange(config, loop, known, writer, interests, lease);
         try {
             GenerationsTopic topic = lifecycle.own(GenerationsTopic.follow(
                     config.kafka(), config.clientId("generations"), config.topics(), START_TIMEOUT, change::changed));
@@ -97,7 +97,7 @@ final class GenerationChange implements AutoCloseable {
         }
         loop.execute(() -> {
             known = now;
-            subscriptions.generations(now.all().stream().map(Generation::number).toList(), clock.millis());
+            interests.generations(now.all().stream().map(Generation::number).toList(), clock.millis());
         });
         if (switches) {
             LOG.info("Switched publications to {}", published);
@@ -113,7 +113,7 @@ final class GenerationChange implements AutoCloseable {
     private void tick() {
         int next = known.next().orElse(known.current()).number();
         // The lease is tested first, because areActiveIn scans all interests and is needed only during an expansion.
-        if (!lease.isReadyFor(next) && subscriptions.areActiveIn(next)) {
+        if (!lease.isReadyFor(next) && interests.areActiveIn(next)) {
             lease.readyFor(next);
         }
     }

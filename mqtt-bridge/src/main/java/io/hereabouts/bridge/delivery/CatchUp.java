@@ -3,6 +3,7 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.subscription.Activations;
 import io.hereabouts.bridge.subscription.AppliedPositions;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
@@ -74,6 +75,7 @@ final class CatchUp {
     private final EdgeId edge;
     private final DeliveryLog logs;
     private final Subscriptions subscriptions;
+    private final Activations activations;
     private final Outboxes outboxes;
     private final ClientTable sessions;
     private final LongSupplier consumed;
@@ -109,12 +111,14 @@ final class CatchUp {
     CatchUp(
             DeliveryLog logs,
             Subscriptions subscriptions,
+            Activations activations,
             Outboxes outboxes,
             ClientTable sessions,
             LongSupplier consumed) {
         this.edge = subscriptions.edge();
         this.logs = logs;
         this.subscriptions = subscriptions;
+        this.activations = activations;
         this.outboxes = outboxes;
         this.sessions = sessions;
         this.consumed = consumed;
@@ -288,7 +292,7 @@ final class CatchUp {
             remove(outbox);
             outbox.progress.catchingUp = false;
             outbox.markChanged();
-            subscriptions.caughtUp(outbox.client);
+            activations.caughtUp(outbox.client);
             // A placeholder of retained messages may have waited for the end of the catch-up.
             outbox.pumpAndFlush(outboxes.clock.millis());
         }

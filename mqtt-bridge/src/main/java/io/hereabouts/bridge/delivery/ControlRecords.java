@@ -2,8 +2,9 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.subscription.AppliedPositions;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Applied;
@@ -42,7 +43,8 @@ public final class ControlRecords {
         }
     }
 
-    private final Subscriptions subscriptions;
+    private final Interests interests;
+    private final AppliedPositions routers;
     private final SubscriptionService subscribing;
     private final StatusTopics statuses;
     private final EdgeMetrics metrics;
@@ -55,12 +57,13 @@ public final class ControlRecords {
      *     active
      */
     public ControlRecords(
-            Subscriptions subscriptions,
+            Interests interests,
             SubscriptionService subscribing,
             StatusTopics statuses,
             EdgeMetrics metrics,
             Runnable interestsChanged) {
-        this.subscriptions = subscriptions;
+        this.interests = interests;
+        this.routers = interests.routers();
         this.subscribing = subscribing;
         this.statuses = statuses;
         this.metrics = metrics;
@@ -70,13 +73,13 @@ public final class ControlRecords {
     void apply(Decoded decoded) throws UndecodableException {
         SpecificRecord record = decoded.record();
         if (record instanceof Applied applied) {
-            if (!subscriptions.applied(
+            if (!routers.applied(
                     applied.getGeneration(), applied.getPartition(), applied.getOwner(), applied.getOffset())) {
                 metrics.ignored("fenced_owner");
             }
         } else if (record instanceof Resolved resolved) {
             statuses.resolved(resolved);
-            NeighborhoodId asked = subscriptions.requested(resolved.getRequestId());
+            NeighborhoodId asked = interests.requested(resolved.getRequestId());
             if (asked != null && resolved.getReasonCode() == ReasonCode.SUCCESS.code()) {
                 subscribing.resolved(asked, decoded.area());
             }
@@ -84,7 +87,7 @@ public final class ControlRecords {
             for (FilterPosition position : resolved.getPositions()) {
                 positions.merge(position.getPartition(), position.getOffset(), Math::max);
             }
-            subscriptions.resolved(
+            interests.resolved(
                     resolved.getRequestId(),
                     resolved.getGeneration(),
                     ReasonCode.of(resolved.getReasonCode()),
@@ -104,7 +107,7 @@ public final class ControlRecords {
     void endBatch(boolean hadControlRecords) {
         // Interests are checked even after a batch without control records. The first delivery from a partition's new
         // router task shows how far that task has applied "filters", which can activate interests.
-        subscriptions.appliedMoved();
+        interests.appliedMoved();
         if (hadControlRecords) {
             interestsChanged.run();
         }

@@ -3,6 +3,8 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.subscription.Activations;
+import io.hereabouts.bridge.subscription.AppliedPositions;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.avro.Delivery;
@@ -30,6 +32,7 @@ public final class DeliveryDispatcher {
     public record Start(LogPosition position, long endOffset) {}
 
     private final Subscriptions subscriptions;
+    private final AppliedPositions routers;
     private final Outboxes outboxes;
     private final DeliveryLog logs;
     private final List<DeliveryInterceptor> interceptors;
@@ -41,17 +44,19 @@ public final class DeliveryDispatcher {
     public DeliveryDispatcher(
             ClientTable sessions,
             Subscriptions subscriptions,
+            Activations activations,
+            AppliedPositions routers,
             Outboxes outboxes,
             DeliveryLog logs,
             List<DeliveryInterceptor> interceptors,
             Start start) {
-
         this.subscriptions = subscriptions;
+        this.routers = routers;
         this.outboxes = outboxes;
         this.logs = logs;
         this.interceptors = List.copyOf(interceptors);
-        this.catchUp = new CatchUp(
-                logs, subscriptions, outboxes, sessions, () -> position().offset());
+        this.catchUp = new CatchUp(logs, subscriptions, activations, outboxes, sessions, () -> position()
+                .offset());
         this.watermarks = start.position().watermarks().copy();
         this.startOffset = start.endOffset();
         this.position = start.position();
@@ -85,7 +90,7 @@ public final class DeliveryDispatcher {
      */
     public void dispatch(Routed routed, long now) {
         Delivery delivery = routed.delivery();
-        if (!subscriptions.accept(delivery.getGeneration(), delivery.getPartition(), delivery.getOwner())) {
+        if (!routers.accept(delivery.getGeneration(), delivery.getPartition(), delivery.getOwner())) {
             outboxes.metrics.ignored("fenced_owner");
             return;
         }

@@ -1,10 +1,12 @@
 package io.hereabouts.bridge.neighborhood;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.SessionListener;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
-import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
@@ -33,22 +35,36 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
 
     private final EdgeConfig config;
     private final EdgeLoop loop;
-    private final Subscriptions subscriptions;
+    private final Interests interests;
+    private final SubscriptionTable subscriptions;
+    private final ClientTable sessions;
     private final Sender sender;
     private final StatusBoard board;
     private final List<Subscription> ofPacket = new ArrayList<>();
 
-    public StatusTopics(EdgeConfig config, EdgeLoop loop, Subscriptions subscriptions, Sender sender) {
+    public StatusTopics(
+            EdgeConfig config,
+            EdgeLoop loop,
+            Interests interests,
+            SubscriptionTable subscriptions,
+            ClientTable sessions,
+            Sender sender) {
         this.config = config;
         this.loop = loop;
+        this.interests = interests;
         this.subscriptions = subscriptions;
-        this.board = new StatusBoard(subscriptions.table(), subscriptions::mayInspect, this::send);
+        this.sessions = sessions;
+        this.board = new StatusBoard(subscriptions, this::mayInspect, this::send);
         this.sender = sender;
-        loop.every(EdgeLoop.SWEEP, () -> board.retain(subscriptions.neighborhoods()));
+        loop.every(EdgeLoop.SWEEP, () -> board.retain(interests.neighborhoods()));
+    }
+
+    private boolean mayInspect(String client, NeighborhoodId neighborhood) {
+        return sessions.of(client).grants().mayInspect(neighborhood);
     }
 
     private void send(String client, String topic, String neighborhoodId, byte[] json) {
-        List<Subscription> matching = subscriptions.table().statusSubscriptionsOf(client).stream()
+        List<Subscription> matching = subscriptions.statusSubscriptionsOf(client).stream()
                 .filter(each -> each.topicFilter().matches(topic))
                 .toList();
         var id = new UserProperty(config.names().neighborhoodId(), neighborhoodId);
@@ -80,7 +96,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     public Optional<NeighborhoodStatus> of(String client, NeighborhoodId neighborhood) {
         loop.assertInLoop();
         return board.of(neighborhood)
-                .filter(status -> subscriptions.mayInspect(client, neighborhood))
+                .filter(status -> mayInspect(client, neighborhood))
                 .map(status -> new NeighborhoodStatus(
                         neighborhood.value(),
                         status.worldVersion(),
@@ -92,12 +108,12 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     }
 
     /**
-     * Records the status from a resolver's answer to an interest. Call it before {@link Subscriptions} processes the
+     * Records the status from a resolver's answer to an interest. Call it before {@link Interests} processes the
      * same answer, because the neighborhood is looked up by the pending request.
      */
     public void resolved(Resolved answer) {
         loop.assertInLoop();
-        NeighborhoodId neighborhood = subscriptions.requested(answer.getRequestId());
+        NeighborhoodId neighborhood = interests.requested(answer.getRequestId());
         if (neighborhood != null && answer.getReasonCode() == ReasonCode.SUCCESS.code()) {
             board.resolved(new Status(
                     neighborhood,
@@ -141,7 +157,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
      */
     @Override
     public void connected(String client) {
-        if (!subscriptions.table().statusSubscriptionsOf(client).isEmpty()) {
+        if (!subscriptions.statusSubscriptionsOf(client).isEmpty()) {
             board.sendAll(client, topic -> true);
         }
     }

@@ -11,8 +11,9 @@ import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.RetainedSource;
-import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.kafka.Generations;
 import java.util.List;
@@ -57,7 +58,8 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
             Admin admin,
             PublicationWriter publications,
             Supplier<Generations> generations,
-            Subscriptions subscriptions,
+            Interests interests,
+            SubscriptionTable subscriptions,
             Outboxes outboxes) {
         RetainedTable table = new RetainedTable(maxBytes(config));
         this.config = config;
@@ -65,10 +67,9 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         this.generations = generations;
         this.writer = new RetainedWriter(publications, config.topics().retained(), table, loop.clock());
         this.reader = RetainedReader.load(lifecycle, config, loop, metrics, admin, table, writer, generations);
-        this.deliveries =
-                new RetainedDeliveries(subscriptions.table(), table, outboxes, loop, loop.clock(), reader::submit);
+        this.deliveries = new RetainedDeliveries(subscriptions, table, outboxes, loop, loop.clock(), reader::submit);
         loop.every(EdgeLoop.SWEEP, deliveries::sweep);
-        loop.every(EdgeLoop.SWEEP, () -> reader.follow(subscriptions.neighborhoods()));
+        loop.every(EdgeLoop.SWEEP, () -> reader.follow(interests.neighborhoods()));
         metrics.gauge("hereabouts.edge.retained", table::size);
         metrics.gauge("hereabouts.edge.retained.bytes", table::bytes);
     }

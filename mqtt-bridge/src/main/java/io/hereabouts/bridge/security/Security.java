@@ -6,7 +6,7 @@ import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
-import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Acl;
@@ -53,9 +53,9 @@ public final class Security {
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
-            Subscriptions subscriptions,
+            Interests interests,
             Supplier<Generations> generations) {
-        this(lifecycle, config, loop, metrics, subscriptions, new AuthorizedEntityCache(health, config, generations));
+        this(lifecycle, config, loop, metrics, interests, new AuthorizedEntityCache(health, config, generations));
     }
 
     /**
@@ -68,9 +68,9 @@ public final class Security {
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
-            Subscriptions subscriptions,
+            Interests interests,
             BiPredicate<NeighborhoodId, EntityId> members) {
-        return new Security(lifecycle, config, loop, metrics, subscriptions, new EntitySource() {
+        return new Security(lifecycle, config, loop, metrics, interests, new EntitySource() {
             @Override
             public void load(BooleanSupplier needsCategories) {
                 if (needsCategories.getAsBoolean()) {
@@ -97,16 +97,17 @@ public final class Security {
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
-            Subscriptions subscriptions,
+            Interests interests,
             EntitySource entities) {
         this.strictEntities = config.edgeSettings().strictEntities();
         int maxConnections = config.listeners().maxConnections();
         boolean isLimited = maxConnections > 0 && config.security().isPresent();
         this.connections = new SharedBudget(isLimited ? maxConnections : Long.MAX_VALUE);
         this.audit = new Audit(loop.clock());
+        var authorized = new AuthorizedInterests(interests);
         // This task withdraws the interests in the security file's neighborhoods. Resources are closed in reverse
         // order, so it runs when the file is no longer watched, and no reload can request them again.
-        lifecycle.onClose(() -> subscriptions.hold(Set.of(), loop.now()));
+        lifecycle.onClose(() -> authorized.hold(Set.of(), loop.now()));
         this.entities = entities;
         if (entities instanceof AutoCloseable readers) {
             lifecycle.own(readers);
@@ -118,7 +119,7 @@ public final class Security {
         access.ifPresent(file -> lifecycle.afterStart(() -> {
             Runnable follow = () -> {
                 Set<NeighborhoodDescriptor> neighborhoods = file.authorizedNeighborhoods();
-                loop.execute(() -> subscriptions.hold(neighborhoods, loop.now()));
+                loop.execute(() -> authorized.hold(neighborhoods, loop.now()));
                 entities.follow(
                         neighborhoods.stream().map(NeighborhoodDescriptor::id).collect(Collectors.toSet()));
             };

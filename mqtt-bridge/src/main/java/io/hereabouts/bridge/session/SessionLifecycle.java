@@ -306,7 +306,6 @@ final class SessionLifecycle {
         expiries.put(own, session.expiresAt());
         table.disconnect(own.client);
         directory.disconnected(own.client, normal);
-        subscriptions.abortAllOf(own.client);
         session.outbox.disconnected();
         listeners.forEach(listener -> listener.offline(own.client));
         CompletableFuture<?> writes = session.received.writesEnded();

@@ -5,7 +5,7 @@ import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.subscription.Subscriptions;
+import io.hereabouts.bridge.subscription.KnownGroups;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
@@ -41,16 +41,16 @@ final class GroupFailovers {
     }
 
     private final Peers peers;
-    private final Subscriptions subscriptions;
+    private final KnownGroups groups;
     private final DeliveryLog logs;
     private final Rerouter rerouter;
     private final InstantSource clock;
     private final Map<Share, Long> rerouted = new LinkedHashMap<>();
     private final Map<String, Scan> scans = new HashMap<>();
 
-    GroupFailovers(Peers peers, Subscriptions subscriptions, DeliveryLog logs, Rerouter rerouter, InstantSource clock) {
+    GroupFailovers(Peers peers, KnownGroups groups, DeliveryLog logs, Rerouter rerouter, InstantSource clock) {
         this.peers = peers;
-        this.subscriptions = subscriptions;
+        this.groups = groups;
         this.logs = logs;
         this.rerouter = rerouter;
         this.clock = clock;
@@ -98,7 +98,7 @@ final class GroupFailovers {
         }
         Map<Long, Long> shares = new HashMap<>();
         for (long group : last.getGroups()) {
-            if (subscriptions.interestedGroups().containsKey(group)
+            if (groups.joined().contains(group)
                     && peers.isChosen(group, other -> other.getGroups().contains(group))) {
                 shares.put(group, Math.max(last.getRead(), reroutedUpTo(edge, group)));
             }
@@ -133,7 +133,7 @@ final class GroupFailovers {
                     .filter(routed -> seen.advance(routed.delivery()))
                     .ifPresent(routed -> {
                         for (long handle : routed.delivery().getHandles()) {
-                            Group group = subscriptions.group(handle);
+                            Group group = groups.get(handle);
                             if (group != null && record.offset() >= shares.getOrDefault(handle, Long.MAX_VALUE)) {
                                 sent.add(rerouter.reroute(
                                         group.interestOf(edge), routed.message(), Rerouter.NO_OFFSET, clock.millis()));

@@ -13,7 +13,8 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.bridge.subscription.SubscriptionStore;
+import io.hereabouts.bridge.subscription.InterestWriter;
+import io.hereabouts.bridge.subscription.KnownGroups;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
@@ -39,6 +40,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
     private static final long RECONNECT_MILLIS = 30_000;
 
     private final Subscriptions subscriptions;
+    private final KnownGroups groups;
     private final FanOut fanOut;
     private final EdgeMetrics metrics;
     private final Rerouter rerouter;
@@ -47,12 +49,14 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
 
     SharedSubscriptions(
             Subscriptions subscriptions,
+            KnownGroups groups,
             FanOut fanOut,
             EdgeMetrics metrics,
             Rerouter rerouter,
             GroupFailovers failovers,
             long reconnectedAt) {
         this.subscriptions = subscriptions;
+        this.groups = groups;
         this.fanOut = fanOut;
         this.metrics = metrics;
         this.rerouter = rerouter;
@@ -70,17 +74,20 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
             EdgeMetrics metrics,
             Peers peers,
             FanOut fanOut,
-            SubscriptionStore store,
+            Subscriptions subscriptions,
+            KnownGroups groups,
+            InterestWriter interests,
             PublicationWriter publications,
             DeliveryLog logs) {
         Rerouter rerouter = new Rerouter(new RerouteWriter(publications::reroute, loop), metrics);
-        GroupFailovers failovers = new GroupFailovers(peers, store.subscriptions(), logs, rerouter, loop.clock());
+        GroupFailovers failovers = new GroupFailovers(peers, groups, logs, rerouter, loop.clock());
         boolean restarted = peers.checkpoint(peers.self().value()).isPresent();
         loop.every(EdgeLoop.TICK, () -> rerouter.tick(loop.now()));
         loop.every(EdgeLoop.TICK, failovers::tick);
-        lifecycle.beforeClose(new SharedDrain(fencing, loop, store, rerouter)::await);
+        lifecycle.beforeClose(new SharedDrain(fencing, loop, groups, interests::isFlushed, rerouter)::await);
         return new SharedSubscriptions(
-                store.subscriptions(),
+                subscriptions,
+                groups,
                 fanOut,
                 metrics,
                 rerouter,
@@ -98,12 +105,13 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
             Peers peers,
             FanOut fanOut,
             Subscriptions subscriptions,
+            KnownGroups groups,
             DeliveryLog logs) {
         RerouteWriter.Sink nowhere =
                 (qos, key, publication, header) -> CompletableFuture.failedFuture(new UnsupportedOperationException());
         Rerouter rerouter = new Rerouter(new RerouteWriter(nowhere, loop), metrics);
-        GroupFailovers none = new GroupFailovers(peers, subscriptions, logs, rerouter, loop.clock());
-        return new SharedSubscriptions(subscriptions, fanOut, metrics, rerouter, none, Long.MAX_VALUE);
+        GroupFailovers none = new GroupFailovers(peers, groups, logs, rerouter, loop.clock());
+        return new SharedSubscriptions(subscriptions, groups, fanOut, metrics, rerouter, none, Long.MAX_VALUE);
     }
 
     /**
@@ -113,13 +121,13 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
      */
     @Override
     public List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now) {
-        if (!subscriptions.hasGroups()) {
+        if (groups.isEmpty()) {
             return handles;
         }
         EdgeId edge = subscriptions.edge();
         List<Long> here = new ArrayList<>(handles.size());
         for (long handle : handles) {
-            Group group = subscriptions.group(handle);
+            Group group = groups.get(handle);
             if (group != null && routed.ref().offset() < failovers.reroutedUpTo(edge.value(), handle)) {
                 continue;
             }
@@ -179,8 +187,6 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
 
     /** Adds the edge's groups and the progress of its {@link GroupFailovers} to the edge's checkpoint. */
     public void describe(EdgeCheckpoint.Builder checkpoint) {
-        checkpoint
-                .setGroups(List.copyOf(subscriptions.interestedGroups().keySet()))
-                .setFailovers(failovers.progress());
+        checkpoint.setGroups(List.copyOf(groups.joined())).setFailovers(failovers.progress());
     }
 }

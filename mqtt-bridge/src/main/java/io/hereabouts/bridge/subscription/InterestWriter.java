@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Writes this edge's interests to the Kafka topic {@code interests}, and withdraws them with tombstones. Failed writes
  * are retried. Confined to the edge loop.
  */
-public final class InterestWriter implements Subscriptions.Requests {
+public final class InterestWriter implements Interests.Requests {
 
     private final CompactedTopicWriter writer;
     private final int partitions;

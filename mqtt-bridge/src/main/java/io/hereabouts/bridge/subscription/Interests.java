@@ -1,12 +1,12 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.model.index.Deadlines;
-import io.hereabouts.model.interest.Group;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.SystemTopics;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,7 +27,22 @@ import org.jspecify.annotations.Nullable;
  * routers have applied every position in that answer. When a router advances, only the interests that wait for that
  * router are examined. Times are passed as arguments, in milliseconds. Confined to the edge loop.
  */
-final class Interests {
+public final class Interests {
+
+    /**
+     * Sends requests for interests, and their withdrawals, to the resolvers. An implementation must keep their order,
+     * and retry failed writes.
+     */
+    public interface Requests {
+        /**
+         * Asks the resolvers to activate an interest.
+         *
+         * @param user the user whose SUBSCRIBE has caused the request; null if there is none
+         */
+        void request(Interest interest, String descriptor, long requestId, @Nullable String user);
+
+        void withdraw(Interest interest);
+    }
 
     /** A callback that is called once, when an interest becomes active or is refused. It may call {@link Interests}. */
     interface Waiter {
@@ -44,7 +59,7 @@ final class Interests {
     private static final long LONGEST_PAUSE_MILLIS = 60_000;
 
     /** A partition of the Kafka topic {@code filters}, and an offset in it. */
-    record Position(int partition, long offset) {}
+    private record Position(int partition, long offset) {}
 
     private static final class State {
         final Interest interest;
@@ -82,8 +97,9 @@ final class Interests {
         }
     }
 
-    private final Subscriptions.Requests requests;
-    private final AppliedPositions applied;
+    private final EdgeId edge;
+    private final Requests requests;
+    private final AppliedPositions applied = new AppliedPositions();
     private final long retryMillis;
     private final Map<Interest, State> states = new HashMap<>();
     private final Map<Long, State> requested = new HashMap<>();
@@ -93,7 +109,7 @@ final class Interests {
     private final Map<AppliedPositions.Partition, Deadlines<State>> unapplied = new LinkedHashMap<>();
 
     private final Map<NeighborhoodId, Integer> interestsByNeighborhood = new HashMap<>();
-    private final Map<Long, Group> groups = new HashMap<>();
+    private final KnownGroups groups = new KnownGroups();
     private final RequestWindows windows = new RequestWindows();
 
     /**
@@ -109,20 +125,43 @@ final class Interests {
     private long lastTime;
 
     /**
+     * @param generations the generations in which an interest has to be active
+     * @param retryMillis the time after which an unanswered request is sent again
      * @param firstRequestId the number after which request ids start. The ids must differ from those that the edge used
      *     before a restart.
      */
-    Interests(
-            Subscriptions.Requests requests,
-            AppliedPositions applied,
-            List<Integer> generations,
-            long retryMillis,
-            long firstRequestId) {
+    public Interests(EdgeId edge, Requests requests, List<Integer> generations, long retryMillis, long firstRequestId) {
+        this.edge = edge;
         this.requests = requests;
-        this.applied = applied;
         this.generations = List.copyOf(generations);
         this.retryMillis = retryMillis;
         this.lastRequestId = firstRequestId;
+    }
+
+    public EdgeId edge() {
+        return edge;
+    }
+
+    /** Returns how far the routers have applied {@code filters}. Call {@link #appliedMoved} after advancing it. */
+    public AppliedPositions routers() {
+        return applied;
+    }
+
+    public KnownGroups groups() {
+        return groups;
+    }
+
+    /**
+     * Returns the interest that makes a resolver resolve a neighborhood or an area for this edge. No publication
+     * matches this interest.
+     */
+    public Interest toResolve(NeighborhoodId id) {
+        return new Interest(id, SystemTopics.ACCESS, edge);
+    }
+
+    /** Adds a holder that does not wait for the interest. The first holder causes a request. */
+    public void acquire(Interest interest, String descriptor, long now) {
+        acquire(interest, descriptor, now, null);
     }
 
     /**
@@ -136,7 +175,7 @@ final class Interests {
             interestsByNeighborhood.merge(interest.neighborhood(), 1, Integer::sum);
         }
         if (state.holders++ == 0 && interest.isShared()) {
-            groups.put(interest.group().handle(), interest.group());
+            groups.join(interest.group());
         }
         if (isActive(state)) {
             if (waiter != null) {
@@ -185,7 +224,11 @@ final class Interests {
         }
     }
 
-    /** Removes a holder and its waiter. The interest is withdrawn when its last holder is removed. */
+    /** Removes a holder. The interest is withdrawn when its last holder is removed. */
+    public void release(Interest interest) {
+        release(interest, null);
+    }
+
     void release(Interest interest, @Nullable Waiter waiter) {
         State state = states.get(interest);
         if (state == null) {
@@ -199,7 +242,7 @@ final class Interests {
             interestsByNeighborhood.computeIfPresent(
                     interest.neighborhood(), (id, count) -> count == 1 ? null : count - 1);
             if (interest.isShared()) {
-                groups.remove(interest.group().handle());
+                groups.leave(interest.group());
             }
             endRequest(state);
             notifyWatchers(state);
@@ -223,7 +266,7 @@ final class Interests {
     }
 
     /** Sets the generations in which interests must be active. Requests each interest that is not active in all. */
-    void generations(List<Integer> wanted, long now) {
+    public void generations(List<Integer> wanted, long now) {
         generations = List.copyOf(wanted);
         applied.retain(generations);
         unapplied.keySet().removeIf(partition -> !generations.contains(partition.generation()));
@@ -249,7 +292,7 @@ final class Interests {
      * Returns whether a new generation has caught up with the others: every interest that is active in all other
      * generations is also active in this one.
      */
-    boolean areActiveIn(int generation) {
+    public boolean areActiveIn(int generation) {
         return states.values().stream()
                 .allMatch(state -> state.active.contains(generation)
                         || !generations.stream().allMatch(g -> g == generation || state.active.contains(g)));
@@ -258,8 +301,11 @@ final class Interests {
     /**
      * Processes a resolver's answer to a request. After a success, the interest becomes active in that generation when
      * routers have applied all the positions. After a refusal, the waiters are notified.
+     *
+     * @param offsets for each partition of {@code filters}, the offset that a router must apply
      */
-    void resolved(long requestId, int generation, ReasonCode reasonCode, String reason, List<Position> positions) {
+    public void resolved(
+            long requestId, int generation, ReasonCode reasonCode, String reason, Map<Integer, Long> offsets) {
         State state = requested.get(requestId);
         if (state == null || !generations.contains(generation)) {
             return;
@@ -273,6 +319,9 @@ final class Interests {
             waiters.forEach(w -> w.refused(reasonCode, reason));
             return;
         }
+        List<Position> positions = offsets.entrySet().stream()
+                .map(each -> new Position(each.getKey(), each.getValue()))
+                .toList();
         // If a retry for a direct interest gets a second answer, the first answer is kept. Each answer names a barrier
         // at a later offset of "filters", and a lagging router might never reach the latest one.
         state.answers.merge(
@@ -288,7 +337,7 @@ final class Interests {
     }
 
     /** Activates the interests that routers have now applied. Call it after {@link AppliedPositions} has advanced. */
-    void appliedMoved() {
+    public void appliedMoved() {
         for (var waiting : List.copyOf(unapplied.entrySet())) {
             AppliedPositions.Partition partition = waiting.getKey();
             waiting.getValue()
@@ -301,7 +350,7 @@ final class Interests {
      * Retries the requests that are overdue. A request for which no SUBSCRIBE waits backs off exponentially. Otherwise
      * the retries would pile up in front of a resolver that is slow or unavailable.
      */
-    void tick(long now) {
+    public void tick(long now) {
         lastTime = now;
         sendAdmitted();
         retries.takeDue(now, state -> {
@@ -341,14 +390,13 @@ final class Interests {
      * Returns the neighborhood for which the edge has requested an interest under this request id; null if the request
      * is no longer open.
      */
-    @Nullable
-    NeighborhoodId requested(long requestId) {
+    public @Nullable NeighborhoodId requested(long requestId) {
         State state = requested.get(requestId);
         return state == null ? null : state.interest.neighborhood();
     }
 
     /** Returns the neighborhoods of all interests, whether they are active or not. */
-    Set<NeighborhoodId> neighborhoods() {
+    public Set<NeighborhoodId> neighborhoods() {
         return Set.copyOf(interestsByNeighborhood.keySet());
     }
 
@@ -375,15 +423,11 @@ final class Interests {
         return states.containsKey(interest);
     }
 
-    /** Returns a view of the shared subscription groups that have an interest, by their handles. */
-    Map<Long, Group> groups() {
-        return Collections.unmodifiableMap(groups);
-    }
-
-    int size() {
+    public int size() {
         return states.size();
     }
 
+    /** Returns the number of requested interests that a resolver or a router has not confirmed yet. */
     int waiting() {
         return requested.size();
     }

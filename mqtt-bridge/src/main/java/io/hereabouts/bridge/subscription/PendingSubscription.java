@@ -7,17 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A subscription that {@link Subscriptions#begin} is activating. Confined to the edge loop. */
+/** A subscription that {@link Activations#begin} is activating. Confined to the edge loop. */
 final class PendingSubscription {
 
     /**
      * The callback for the result of the activation. It is called exactly once, and must not call methods of
-     * {@link Subscriptions}.
+     * {@link Activations}.
      */
-    public interface Outcome {
+    interface Outcome {
         /**
-         * Called when the interest is active. The subscription must then be passed to {@link Subscriptions#commit} or
-         * {@link Subscriptions#abort}.
+         * Called when the interest is active. The subscription must then be passed to {@link Activations#commit} or
+         * {@link Activations#abort}.
          */
         void ready();
 
@@ -46,7 +46,7 @@ final class PendingSubscription {
 
     /**
      * Whether this subscription is included in the count of pending subscriptions with its handle, by which
-     * {@link Subscriptions} detects colliding handles.
+     * {@link Activations} detects colliding handles.
      */
     boolean hasCountedHandle;
 
@@ -56,7 +56,6 @@ final class PendingSubscription {
 
     PendingSubscription(Subscription wanted, long timeout, Outcome outcome) {
         this.wanted = wanted;
-
         this.timeout = timeout;
         this.outcome = outcome;
     }
@@ -65,11 +64,11 @@ final class PendingSubscription {
         return interests.get(interests.size() - 1);
     }
 
-    public String client() {
+    String client() {
         return wanted.client();
     }
 
-    public Subscription wanted() {
+    Subscription wanted() {
         return wanted;
     }
 }

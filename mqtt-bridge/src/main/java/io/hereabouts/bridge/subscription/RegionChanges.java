@@ -8,8 +8,10 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -27,22 +29,26 @@ final class RegionChanges {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final Subscriptions subscriptions;
+    private final Activations activations;
     private final SubscriptionService.Storage sessions;
     private final Executor loop;
     private final InstantSource clock;
     private final long timeoutMillis;
     private final Map<Subscription.Key, CompletableFuture<Void>> underWay = new HashMap<>();
+    private final Set<Subscription.Key> failed = new HashSet<>();
 
     /**
      * @param timeout the time after which a change of region fails; {@link #retry} then tries it again
      */
     RegionChanges(
             Subscriptions subscriptions,
+            Activations activations,
             SubscriptionService.Storage sessions,
             Executor loop,
             InstantSource clock,
             Duration timeout) {
         this.subscriptions = subscriptions;
+        this.activations = activations;
         this.sessions = sessions;
         this.loop = loop;
         this.clock = clock;
@@ -81,7 +87,7 @@ final class RegionChanges {
         CompletableFuture<Void> change = new CompletableFuture<>();
         underWay.put(served.key(), change);
         PendingSubscription pending =
-                subscriptions.begin(served, clock.millis(), timeoutMillis, new PendingSubscription.Outcome() {
+                activations.begin(served, clock.millis(), timeoutMillis, new PendingSubscription.Outcome() {
                     @Override
                     public void ready() {
                         active.complete(null);
@@ -99,7 +105,7 @@ final class RegionChanges {
                         switchTo(pending, served);
                         change.complete(null);
                     } else {
-                        subscriptions.regionsToCheck.add(served.key());
+                        failed.add(served.key());
                         change.completeExceptionally(failure);
                     }
                     return null;
@@ -110,11 +116,11 @@ final class RegionChanges {
 
     private void switchTo(PendingSubscription pending, Subscription before) {
         if (!before.equals(subscriptions.table().get(before.key()))) {
-            subscriptions.abort(pending, "the subscription was replaced or removed");
+            activations.abort(pending, "the subscription was replaced or removed");
             return;
         }
         subscriptions.acquire(before, clock.millis());
-        subscriptions.commit(pending);
+        activations.commit(pending);
         EdgeLoop.watch(sessions.store(before.client()).thenRun(() -> subscriptions.release(before)));
     }
 
@@ -123,8 +129,9 @@ final class RegionChanges {
      * crash may have interrupted.
      */
     void retry() {
-        List<Subscription.Key> keys = List.copyOf(subscriptions.regionsToCheck);
-        subscriptions.regionsToCheck.clear();
+        Set<Subscription.Key> keys = new HashSet<>(failed);
+        failed.clear();
+        keys.addAll(subscriptions.takeRestoredWithRegion());
         for (Subscription.Key key : keys) {
             var unused = follow(key);
         }

@@ -66,7 +66,9 @@ public final class SubscriptionService {
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
+    private final Interests interests;
     private final Subscriptions subscriptions;
+    private final Activations activations;
     private final Storage sessions;
     private final List<SubscriptionListener> listeners;
     private final RetainedSource retained;
@@ -79,7 +81,9 @@ public final class SubscriptionService {
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
+            Interests interests,
             Subscriptions subscriptions,
+            Activations activations,
             Storage sessions,
             RetainedSource retained,
             List<SubscriptionListener> listeners) {
@@ -88,25 +92,28 @@ public final class SubscriptionService {
         this.config = config;
         this.loop = loop;
         this.metrics = metrics;
+        this.interests = interests;
         this.subscriptions = subscriptions;
+        this.activations = activations;
         this.listeners = List.copyOf(listeners);
         // A change of region may take half of the publish timeout, so that it fails before the PUBLISH that moved the
         // client times out.
         this.regions = new RegionChanges(
                 subscriptions,
+                activations,
                 sessions,
                 loop,
                 loop.clock(),
                 config.edgeSettings().publishTimeout().dividedBy(2));
-        loop.every(
-                EdgeLoop.TICK,
-                () -> subscriptions.table().locations().expire(loop.now()).forEach(subscriptions.table()::moved));
+        SubscriptionTable table = subscriptions.table();
+        loop.every(EdgeLoop.TICK, () -> activations.tick(loop.now()));
+        loop.every(EdgeLoop.TICK, () -> table.locations().expire(loop.now()).forEach(table::moved));
         loop.every(Peers.ROUND, this::storeLocations);
         loop.every(EdgeLoop.SWEEP, regions::retry);
-        loop.every(EdgeLoop.SWEEP, () -> subscriptions.table().retainAreas(subscriptions::needsArea));
-        metrics.sampledGauge(
-                loop, "hereabouts.edge.located", subscriptions.table().locations()::size);
-        metrics.sampledGauge(loop, "hereabouts.edge.subscription.bytes", subscriptions.table()::bytes);
+        loop.every(EdgeLoop.SWEEP, () -> table.retainAreas(this::needsArea));
+        metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", table::size);
+        metrics.sampledGauge(loop, "hereabouts.edge.located", table.locations()::size);
+        metrics.sampledGauge(loop, "hereabouts.edge.subscription.bytes", table::bytes);
     }
 
     /** Returns the active subscriptions. The table may be used only on the edge loop. */
@@ -157,15 +164,20 @@ public final class SubscriptionService {
 
     /**
      * Applies the area that a resolver has sent for an {@code ENTITY} geofence or a moving stage. Must be called on the
-     * edge loop, before the answer is passed to {@link Subscriptions#resolved}.
+     * edge loop, before the answer is passed to {@link Interests#resolved}.
      *
      * @param area null if the entity was deleted or is not an area
      */
     public void resolved(NeighborhoodId neighborhood, @Nullable Area area) {
         loop.assertInLoop();
-        if (subscriptions.needsArea(neighborhood)) {
+        if (needsArea(neighborhood)) {
             var unused = regions.follow(subscriptions.table().changed(neighborhood, area));
         }
+    }
+
+    /** Returns whether any active or pending subscription needs the resolver's area with this id. */
+    private boolean needsArea(NeighborhoodId id) {
+        return interests.contains(interests.toResolve(id));
     }
 
     /** Executes the SUBSCRIBE packets of one connection, in the order of the calls. Thread-safe. */
@@ -231,13 +243,13 @@ public final class SubscriptionService {
             }
         };
         long timeout = config.edgeSettings().subscribeTimeout().toMillis();
-        return new Attempt(subscriptions.begin(wanted, loop.now(), timeout, outcome), verdict);
+        return new Attempt(activations.begin(wanted, loop.now(), timeout, outcome), verdict);
     }
 
     /**
      * Waits for the verdicts of all attempts, looks up the retained messages of the granted subscriptions, and then
      * runs the task. These steps run in a new task of the edge loop, because a {@link PendingSubscription.Outcome} must
-     * not call back into {@link Subscriptions}.
+     * not call back into {@link Activations}.
      */
     private void whenDecided(List<Attempt> attempts, Consumer<RetainedSource.Matches> task) {
         var verdicts = attempts.stream().map(Attempt::verdict).toArray(CompletableFuture<?>[]::new);
@@ -292,7 +304,7 @@ public final class SubscriptionService {
             List<Runnable> afterSuback) {
         Subscription wanted = pending.wanted();
         Subscription replaced = table().get(wanted.key());
-        if (!subscriptions.commit(pending)) {
+        if (!activations.commit(pending)) {
             return;
         }
         // The area of the geofence may have changed while the subscription was pending.
@@ -323,7 +335,7 @@ public final class SubscriptionService {
         CompletableFuture<Verdict> done = new CompletableFuture<>();
         whenDecided(List.of(attempt), matches -> {
             if (!served.equals(table().get(served.key()))) {
-                subscriptions.abort(Objects.requireNonNull(attempt.pending()), "the subscription has changed");
+                activations.abort(Objects.requireNonNull(attempt.pending()), "the subscription has changed");
             }
             commit(served.client(), List.of(attempt), matches, verdicts -> done.complete(verdicts.get(0)));
         });

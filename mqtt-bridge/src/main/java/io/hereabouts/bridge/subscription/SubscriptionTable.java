@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubscriptionTable {
 
+    static final long MAX_BYTES = 256L << 20;
+
     /**
      * A listener for the subscriptions to events. {@link #forEachCandidate} does not return such subscriptions, so the
      * listener has to index them itself.
@@ -81,7 +83,7 @@ public final class SubscriptionTable {
     private final Map<NeighborhoodId, Area> resolvedAreas = new HashMap<>();
 
     /** The memory budget, in bytes, for all active and pending subscriptions and their resolved areas. */
-    final SharedBudget memory = new SharedBudget(Subscriptions.MAX_BYTES);
+    final SharedBudget memory = new SharedBudget(MAX_BYTES);
 
     /** For each resolved area, the user who is charged for its memory: the first user who requested the area. */
     private final Map<NeighborhoodId, String> areaUsers = new HashMap<>();

@@ -44,6 +44,8 @@ class DeliveryDispatcherTest {
     private final DeliveryDispatcher dispatcher = new DeliveryDispatcher(
             sessions,
             subscriptions,
+            edge.activations,
+            edge.interests.routers(),
             edge.outboxes(),
             edge.log,
             List.of((routed, handles, isLive, now) -> {
@@ -290,7 +292,7 @@ class DeliveryDispatcherTest {
     }
 
     private void activate(long requestId) {
-        subscriptions.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
+        edge.interests.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
     }
 
     /**

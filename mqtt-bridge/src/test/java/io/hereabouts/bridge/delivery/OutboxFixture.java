@@ -5,6 +5,8 @@ import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.subscription.Activations;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.RequestLog;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -38,7 +40,9 @@ public final class OutboxFixture {
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
-    final Subscriptions subscriptions = new Subscriptions(EDGE, new RequestLog(), sessions, List.of(1), 1_000, 0);
+    final Interests interests = new Interests(EDGE, new RequestLog(), List.of(1), 1_000, 0);
+    final Subscriptions subscriptions = new Subscriptions(interests, sessions);
+    final Activations activations = new Activations(interests, subscriptions, sessions);
     private final Outboxes outboxes;
 
     /** Creates the fixture. The function {@code limits} can change the edge's default configuration. */

@@ -538,9 +538,7 @@ class HandOverSimulationTest {
                     .forEach(topic ->
                             needed.add(new Interest(NeighborhoodId.EVERYWHERE, TopicFilter.parse(topic), edge)));
         }
-        assertThat(edges.stream()
-                        .mapToInt(edge -> edge.subscriptions.interestCount())
-                        .sum())
+        assertThat(edges.stream().mapToInt(edge -> edge.interests.size()).sum())
                 .as("interests")
                 .isEqualTo(needed.size());
     }

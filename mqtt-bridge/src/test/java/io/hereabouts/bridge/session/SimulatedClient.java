@@ -229,7 +229,7 @@ final class SimulatedClient {
                 if (edge.table.of(id).isCurrent(number)) {
                     var pending = new CompletableFuture<Runnable>();
                     pending.complete(Subscribing.begin(
-                            edge.subscriptions,
+                            edge.activations,
                             plain,
                             kafka.now,
                             () -> edge.loop.add(() -> pending.join().run()),

@@ -20,6 +20,8 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.shared.WithoutRerouting;
+import io.hereabouts.bridge.subscription.Activations;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.interest.EdgeId;
@@ -55,12 +57,14 @@ import org.jspecify.annotations.Nullable;
  * a queue of tasks, and a step runs some tasks of a queue. A crash can therefore occur between any two records, and any
  * thread can fall behind.
  */
-final class SimulatedEdge implements SessionStore, DeliveryLog, Subscriptions.Requests {
+final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Requests {
 
     final EdgeId id;
     final ClientTable table = new ClientTable(new ClientLocations(Optional.empty()));
     final Sessions sessions;
+    final Interests interests;
     final Subscriptions subscriptions;
+    final Activations activations;
     final Deque<Runnable> loop = new ArrayDeque<>();
 
     /** The wills that this run has begun to publish. A real edge authorizes each will at that moment. */
@@ -99,13 +103,18 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Subscriptions.Re
         peers = new Peers(id, new StoredSessions());
         (random.nextBoolean() ? kafka.sessions : kafka.compactedSessions()).forEach(peers.registry()::apply);
         sessionsRead = kafka.sessions.size();
-        subscriptions = new Subscriptions(id, this, table, List.of(1), 2_000, random.nextLong() >>> 2);
-        SharedSubscriptions shared = WithoutRerouting.of(peers, subscriptions, table, this, metrics);
+        interests = new Interests(id, this, List.of(1), 2_000, random.nextLong() >>> 2);
+        subscriptions = new Subscriptions(interests, table);
+        activations = new Activations(interests, subscriptions, table);
+        SharedSubscriptions shared =
+                WithoutRerouting.of(peers, subscriptions, interests.groups(), table, this, metrics);
         long end = kafka.log(id.value()).records.size();
         LogPosition start = checkpoint().orElseGet(() -> new LogPosition(id, end, new Watermarks()));
         dispatcher = new DeliveryDispatcher(
                 table,
                 subscriptions,
+                activations,
+                interests.routers(),
                 new Outboxes(
                         config,
                         metrics,
@@ -131,7 +140,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Subscriptions.Re
                 shared,
                 this::publish,
                 lookup,
-                List.of());
+                List.of(activations));
         sessions.reader.recover();
         follow(sessions.reader::read);
         kafka.interests.stream()
@@ -176,7 +185,8 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Subscriptions.Re
     private void runTimers() {
         if (kafka.now >= tickAt) {
             tickAt = kafka.now + EdgeLoop.TICK.toMillis();
-            subscriptions.tick(kafka.now);
+            interests.tick(kafka.now);
+            activations.tick(kafka.now);
             sessions.tick();
         }
         if (kafka.now >= roundAt) {
@@ -210,7 +220,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Subscriptions.Re
                 if (value instanceof Delivery delivery) {
                     dispatcher.dispatch(Routed.of(of(id), record, delivery), kafka.now);
                 } else {
-                    subscriptions.resolved(((Resolved) value).getRequestId(), 1, ReasonCode.SUCCESS, "", Map.of());
+                    interests.resolved(((Resolved) value).getRequestId(), 1, ReasonCode.SUCCESS, "", Map.of());
                 }
             }
         } catch (UndecodableException e) {

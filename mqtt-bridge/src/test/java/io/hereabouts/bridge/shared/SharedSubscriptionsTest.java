@@ -12,6 +12,8 @@ import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.ScriptedPeers;
+import io.hereabouts.bridge.subscription.Activations;
+import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.RequestLog;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.subscription.Constraint;
@@ -47,8 +49,9 @@ class SharedSubscriptionsTest {
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final EdgeMetrics metrics = new EdgeMetrics(EdgeId.of("e"), meters);
     private final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
-    private final Subscriptions subscriptions =
-            new Subscriptions(HERE, new RequestLog(), sessions, List.of(1), 1_000, 0);
+    private final Interests interests = new Interests(HERE, new RequestLog(), List.of(1), 1_000, 0);
+    private final Subscriptions subscriptions = new Subscriptions(interests, sessions);
+    private final Activations activations = new Activations(interests, subscriptions, sessions);
     private final ScriptedLog log = new ScriptedLog();
     private final ScriptedPeers cluster = new ScriptedPeers(HERE.value());
     private final List<RerouteHeader> rerouted = new ArrayList<>();
@@ -63,9 +66,10 @@ class SharedSubscriptionsTest {
                     Runnable::run),
             metrics);
     private final GroupFailovers failovers =
-            new GroupFailovers(cluster.peers(), subscriptions, log, rerouter, () -> Instant.EPOCH);
+            new GroupFailovers(cluster.peers(), interests.groups(), log, rerouter, () -> Instant.EPOCH);
     private final SharedSubscriptions shared = new SharedSubscriptions(
             subscriptions,
+            interests.groups(),
             new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas(), UserPropertyNames.DEFAULT),
             metrics,
             rerouter,
@@ -74,7 +78,7 @@ class SharedSubscriptionsTest {
 
     @Test
     void shouldRerouteWhatIsForAGroupThatHasNobodyHereYet() {
-        Runnable abort = RequestLog.begin(subscriptions, member("c"));
+        Runnable abort = RequestLog.begin(activations, member("c"));
         assertThat(deliver(0, LATER)).containsExactly(7L);
         abort.run();
         assertThat(deliver(3, LATER)).containsExactly(7L);
@@ -89,14 +93,14 @@ class SharedSubscriptionsTest {
     @Test
     void shouldRerouteWhatIsForAGroupOfAnEarlierRun() {
         assertThat(deliver(0, LATER)).as("nobody knows of a group").isEqualTo(BOTH);
-        subscriptions.expect(member("c").group());
+        interests.groups().leave(member("c").group());
         assertThat(deliver(0, LATER)).containsExactly(7L);
         assertThat(rerouted).hasSize(1);
     }
 
     @Test
     void shouldGiveUpAfterTheLastHop() {
-        subscriptions.expect(member("c").group());
+        interests.groups().leave(member("c").group());
         assertThat(deliver(RerouteHeader.MAX_HOPS, LATER)).containsExactly(7L);
         rerouter.tick(Long.MAX_VALUE);
         assertThat(rerouted).isEmpty();
@@ -138,7 +142,7 @@ class SharedSubscriptionsTest {
     void shouldHoldBackTheCheckpointAndThenTheConsumerUntilKafkaHasWhatIsRerouted() {
         kafka = new CompletableFuture<>();
         deliver(0, LATER);
-        subscriptions.expect(member("c").group());
+        interests.groups().leave(member("c").group());
         deliver(0, LATER);
         assertThat(shared.capacity()).isCompleted();
         for (int i = 0; i < 8_000; i++) {

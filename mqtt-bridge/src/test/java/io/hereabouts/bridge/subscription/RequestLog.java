@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records each request and withdrawal of an interest as a line of text. */
-public final class RequestLog implements Subscriptions.Requests {
+public final class RequestLog implements Interests.Requests {
 
     final List<String> log = new ArrayList<>();
 
@@ -28,14 +28,14 @@ public final class RequestLog implements Subscriptions.Requests {
     }
 
     /** Begins a subscription that never becomes active, and returns an action that aborts it. */
-    public static Runnable begin(Subscriptions subscriptions, Subscription wanted) {
-        PendingSubscription pending = subscriptions.begin(wanted, 0, 1_000, new PendingSubscription.Outcome() {
+    public static Runnable begin(Activations activations, Subscription wanted) {
+        PendingSubscription pending = activations.begin(wanted, 0, 1_000, new PendingSubscription.Outcome() {
             @Override
             public void ready() {}
 
             @Override
             public void refused(ReasonCode code, String reason) {}
         });
-        return () -> subscriptions.abort(pending, "gone");
+        return () -> activations.abort(pending, "gone");
     }
 }

@@ -15,9 +15,9 @@ public final class Subscribing {
      * @param served called by the returned action, unless the subscription was withdrawn in the meantime
      */
     public static Runnable begin(
-            Subscriptions subscriptions, Subscription wanted, long now, Runnable ready, Runnable served) {
+            Activations activations, Subscription wanted, long now, Runnable ready, Runnable served) {
         PendingSubscription pending =
-                subscriptions.begin(wanted, now, Integer.MAX_VALUE, new PendingSubscription.Outcome() {
+                activations.begin(wanted, now, Integer.MAX_VALUE, new PendingSubscription.Outcome() {
                     @Override
                     public void ready() {
                         ready.run();
@@ -27,7 +27,7 @@ public final class Subscribing {
                     public void refused(ReasonCode reasonCode, String reason) {}
                 });
         return () -> {
-            if (subscriptions.commit(pending)) {
+            if (activations.commit(pending)) {
                 served.run();
             }
         };

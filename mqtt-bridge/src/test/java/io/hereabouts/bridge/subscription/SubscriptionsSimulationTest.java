@@ -38,7 +38,7 @@ class SubscriptionsSimulationTest {
         List.of("c0", "c1", "c2").forEach(client -> sessions.add(client, null, null));
         Map<Interest, Integer> requested = new HashMap<>();
         List<long[]> ids = new ArrayList<>();
-        Subscriptions.Requests requests = new Subscriptions.Requests() {
+        Interests.Requests requests = new Interests.Requests() {
             @Override
             public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
                 requested.merge(interest, 1, Integer::sum);
@@ -50,7 +50,9 @@ class SubscriptionsSimulationTest {
                 assertThat(requested.remove(interest)).as(seed).isNotNull();
             }
         };
-        Subscriptions all = new Subscriptions(EdgeId.of("e"), requests, sessions, List.of(1), RETRY, 0);
+        Interests interests = new Interests(EdgeId.of("e"), requests, List.of(1), RETRY, 0);
+        Subscriptions subscriptions = new Subscriptions(interests, sessions);
+        Activations activations = new Activations(interests, subscriptions, sessions);
         List<PendingSubscription> underway = new ArrayList<>();
         long now = 0;
         for (int step = 0; step < 2_000; step++) {
@@ -58,7 +60,7 @@ class SubscriptionsSimulationTest {
             String client = "c" + random.nextInt(3);
             switch (random.nextInt(8)) {
                 case 0, 1 ->
-                    underway.add(all.begin(
+                    underway.add(activations.begin(
                             wanted(
                                     client,
                                     "t/" + random.nextInt(2),
@@ -75,7 +77,7 @@ class SubscriptionsSimulationTest {
                             }));
                 case 2 -> {
                     if (!ids.isEmpty()) {
-                        all.resolved(
+                        interests.resolved(
                                 ids.get(random.nextInt(ids.size()))[0],
                                 1,
                                 random.nextInt(5) == 0 ? ReasonCode.QUOTA_EXCEEDED : ReasonCode.SUCCESS,
@@ -86,29 +88,34 @@ class SubscriptionsSimulationTest {
                 case 3 -> sessions.catchingUp(client, random.nextBoolean());
                 case 4 -> {
                     if (!underway.isEmpty()) {
-                        all.commit(underway.remove(random.nextInt(underway.size())));
+                        activations.commit(underway.remove(random.nextInt(underway.size())));
                     }
                 }
-                case 5 -> all.tick(now);
-                case 6 -> all.restore(plain(client, "t/" + random.nextInt(2)), now);
+                case 5 -> {
+                    interests.tick(now);
+                    activations.tick(now);
+                }
+                case 6 -> subscriptions.restore(plain(client, "t/" + random.nextInt(2)), now);
                 default -> {
                     if (random.nextInt(4) == 0) {
-                        all.removeClient(client);
+                        subscriptions.removeClient(client);
+                        activations.removed(client);
                     } else {
-                        all.remove(all.table().ofClient(client).stream()
+                        subscriptions.remove(subscriptions.table().ofClient(client).stream()
                                 .limit(1)
                                 .map(Subscription::key)
                                 .toList());
                     }
                 }
             }
-            assertThat(requested.keySet()).as(seed).hasSize(all.interestCount());
+            assertThat(requested.keySet()).as(seed).hasSize(interests.size());
         }
         for (int c = 0; c < 3; c++) {
-            all.removeClient("c" + c);
+            subscriptions.removeClient("c" + c);
+            activations.removed("c" + c);
         }
         assertThat(requested).as(seed).isEmpty();
-        assertThat(all.table().size()).as(seed).isZero();
-        assertThat(all.waitingInterests()).as(seed).isZero();
+        assertThat(subscriptions.table().size()).as(seed).isZero();
+        assertThat(interests.waiting()).as(seed).isZero();
     }
 }

@@ -34,11 +34,13 @@ class SubscriptionsTest {
     private final RequestLog requests = new RequestLog();
     private final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
     private final List<String> log = requests.log;
-    private final Subscriptions subscriptions =
-            new Subscriptions(EdgeId.of("e"), requests, sessions, List.of(1), RETRY, 0);
+    private final Interests interests = new Interests(EdgeId.of("e"), requests, List.of(1), RETRY, 0);
+    private final Subscriptions subscriptions = new Subscriptions(interests, sessions);
+    private final Activations activations = new Activations(interests, subscriptions, sessions);
+    private final AppliedPositions routers = interests.routers();
 
     private PendingSubscription begin(Subscription wanted, long now) {
-        return subscriptions.begin(wanted, now, TIMEOUT, new PendingSubscription.Outcome() {
+        return activations.begin(wanted, now, TIMEOUT, new PendingSubscription.Outcome() {
             @Override
             public void ready() {
                 log.add("ready " + wanted.client());
@@ -53,10 +55,21 @@ class SubscriptionsTest {
 
     private PendingSubscription activate(Subscription wanted, long requestId) {
         PendingSubscription subscribing = begin(wanted, 0);
-        subscriptions.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
-        subscriptions.commit(subscribing);
+        interests.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
+        activations.commit(subscribing);
         log.clear();
         return subscribing;
+    }
+
+    private void tick(long now) {
+        interests.tick(now);
+        activations.tick(now);
+    }
+
+    private List<Subscription> endSession(String client) {
+        List<Subscription> removed = subscriptions.removeClient(client);
+        activations.removed(client);
+        return removed;
     }
 
     @BeforeEach
@@ -68,30 +81,30 @@ class SubscriptionsTest {
     @Test
     void shouldBecomeReadyOnlyWhenEveryPartitionHasApplied() {
         PendingSubscription subscribing = begin(wanted("c", "a/#", "id", "a"), 0);
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L, 2, 20L));
-        subscriptions.applied(1, 0, 1, 10);
-        subscriptions.appliedMoved();
-        subscriptions.applied(1, 2, 1, 19);
-        subscriptions.appliedMoved();
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L, 2, 20L));
+        routers.applied(1, 0, 1, 10);
+        interests.appliedMoved();
+        routers.applied(1, 2, 1, 19);
+        interests.appliedMoved();
         assertThat(log).containsExactly("request 1 a a/#");
-        subscriptions.applied(1, 2, 1, 20);
-        subscriptions.appliedMoved();
+        routers.applied(1, 2, 1, 20);
+        interests.appliedMoved();
         assertThat(log).containsExactly("request 1 a a/#", "ready c");
         assertThat(subscriptions.table().size()).isZero();
-        subscriptions.commit(subscribing);
+        activations.commit(subscribing);
         assertThat(subscriptions.table().size()).isEqualTo(1);
     }
 
     @Test
     void shouldGrantAPlainSubscriptionWhenItIsActive() {
         PendingSubscription subscribing = begin(plain("c", "a"), 0);
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
         assertThat(log).hasSize(1);
 
-        subscriptions.applied(1, 0, 1, 10);
-        subscriptions.appliedMoved();
+        routers.applied(1, 0, 1, 10);
+        interests.appliedMoved();
         assertThat(log).hasSize(2).endsWith("ready c");
-        subscriptions.commit(subscribing);
+        activations.commit(subscribing);
 
         begin(plain("d", "a"), 0);
         assertThat(log).as("the interest is active already").hasSize(3).endsWith("ready d");
@@ -100,13 +113,13 @@ class SubscriptionsTest {
     @Test
     void shouldRefuseAPlainSubscriptionThatIsNotActiveInTime() {
         PendingSubscription subscribing = begin(plain("c", "a"), 0);
-        subscriptions.tick(TIMEOUT);
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
+        tick(TIMEOUT);
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
 
         assertThat(log)
                 .anyMatch(line -> line.contains("subscription not active after"))
                 .contains("withdraw * a");
-        assertThat(subscriptions.commit(subscribing)).isFalse();
+        assertThat(activations.commit(subscribing)).isFalse();
     }
 
     @Test
@@ -115,47 +128,47 @@ class SubscriptionsTest {
         activate(wanted("c", "a/#", "id", "a"), 2);
         activate(shared("c", "h", "id"), 3);
         assertThat(subscriptions.table().size()).isEqualTo(3);
-        assertThat(subscriptions.interestCount()).isEqualTo(3);
+        assertThat(interests.size()).isEqualTo(3);
         activate(shared("d", "g", "other"), 0);
-        assertThat(subscriptions.interestCount()).as("of one group").isEqualTo(3);
+        assertThat(interests.size()).as("of one group").isEqualTo(3);
         subscriptions.remove(List.of(shared("c", "g", "id").key()));
         assertThat(log).as("d is still there").isEmpty();
         subscriptions.remove(
                 List.of(shared("c", "h", "id").key(), shared("d", "g", "other").key()));
-        assertThat(subscriptions.interestCount()).isEqualTo(1);
+        assertThat(interests.size()).isEqualTo(1);
     }
 
     @Test
     void shouldKnowTheGroupsThatItHadMembersOf() {
         Subscription member = shared("c", "g", "id");
-        assertThat(subscriptions.group(member.handle())).isNull();
+        assertThat(interests.groups().get(member.handle())).isNull();
         PendingSubscription subscribing = begin(member, 0);
-        assertThat(subscriptions.group(member.handle()))
+        assertThat(interests.groups().get(member.handle()))
                 .as("routers may choose this edge before the SUBACK")
                 .isEqualTo(member.group());
-        subscriptions.abort(subscribing, "enough");
-        assertThat(subscriptions.group(member.handle())).isEqualTo(member.group());
-        assertThat(subscriptions.group(member.neighborhood().handle())).isNull();
+        activations.abort(subscribing, "enough");
+        assertThat(interests.groups().get(member.handle())).isEqualTo(member.group());
+        assertThat(interests.groups().get(member.neighborhood().handle())).isNull();
     }
 
     @Test
     void shouldNeedEveryGenerationThatThereIs() {
-        subscriptions.generations(List.of(1, 2), 0);
+        interests.generations(List.of(1, 2), 0);
         begin(wanted("c", "a", "id", "a"), 0);
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
-        subscriptions.applied(1, 0, 1, 10);
-        subscriptions.resolved(1, 2, ReasonCode.SUCCESS, "", Map.of(0, 7L));
-        subscriptions.appliedMoved();
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        routers.applied(1, 0, 1, 10);
+        interests.resolved(1, 2, ReasonCode.SUCCESS, "", Map.of(0, 7L));
+        interests.appliedMoved();
         assertThat(log).as("generation 2 has not applied it").containsExactly("request 1 a a");
 
-        subscriptions.tick(TIMEOUT);
+        tick(TIMEOUT);
         assertThat(log).last().asString().endsWith("the router of generation 2 has not applied partitions [0]");
 
         log.clear();
         begin(wanted("d", "a", "id", "a"), TIMEOUT);
-        subscriptions.applied(2, 0, 1, 8);
-        subscriptions.resolved(2, 2, ReasonCode.SUCCESS, "", Map.of(0, 8L));
-        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        routers.applied(2, 0, 1, 8);
+        interests.resolved(2, 2, ReasonCode.SUCCESS, "", Map.of(0, 8L));
+        interests.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
         assertThat(log).containsExactly("request 2 a a", "ready d");
     }
 
@@ -163,61 +176,61 @@ class SubscriptionsTest {
     void shouldAskForANextGenerationAndSayWhenAllIsActiveInIt() {
         activate(wanted("c", "a", "id", "a"), 1);
         subscriptions.restore(plain("p", "q"), 0);
-        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
-        subscriptions.applied(1, 0, 1, 10);
-        subscriptions.appliedMoved();
+        interests.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        routers.applied(1, 0, 1, 10);
+        interests.appliedMoved();
         log.clear();
 
-        subscriptions.generations(List.of(1, 2), 0);
+        interests.generations(List.of(1, 2), 0);
         int ofPlain = log.contains("request 3 a a") ? 4 : 3;
         assertThat(log).containsExactlyInAnyOrder("request " + (7 - ofPlain) + " a a", "request " + ofPlain + " * q");
-        assertThat(subscriptions.areActiveIn(2)).isFalse();
-        subscriptions.resolved(7 - ofPlain, 2, ReasonCode.SUCCESS, "", Map.of());
+        assertThat(interests.areActiveIn(2)).isFalse();
+        interests.resolved(7 - ofPlain, 2, ReasonCode.SUCCESS, "", Map.of());
         begin(wanted("late", "a", "id", "b"), 0);
-        assertThat(subscriptions.areActiveIn(2)).isFalse();
+        assertThat(interests.areActiveIn(2)).isFalse();
 
-        subscriptions.resolved(ofPlain, 2, ReasonCode.SUCCESS, "", Map.of(1, 3L));
-        subscriptions.applied(2, 1, 1, 3);
-        subscriptions.appliedMoved();
-        assertThat(subscriptions.areActiveIn(2))
+        interests.resolved(ofPlain, 2, ReasonCode.SUCCESS, "", Map.of(1, 3L));
+        routers.applied(2, 1, 1, 3);
+        interests.appliedMoved();
+        assertThat(interests.areActiveIn(2))
                 .as("who waits is active in neither")
                 .isTrue();
 
-        subscriptions.resolved(5, 2, ReasonCode.SUCCESS, "", Map.of());
+        interests.resolved(5, 2, ReasonCode.SUCCESS, "", Map.of());
         assertThat(log).doesNotContain("ready late");
-        subscriptions.generations(List.of(2), 0);
+        interests.generations(List.of(2), 0);
         assertThat(log).as("the first generation is no more").contains("ready late");
     }
 
     @Test
     void shouldForgetAGenerationThatWasGivenUp() {
-        subscriptions.generations(List.of(1, 2), 0);
-        subscriptions.applied(2, 0, 50, 60);
-        subscriptions.generations(List.of(1), 0);
-        assertThat(subscriptions.applied.covers(2, 0, 60)).isFalse();
+        interests.generations(List.of(1, 2), 0);
+        routers.applied(2, 0, 50, 60);
+        interests.generations(List.of(1), 0);
+        assertThat(routers.covers(2, 0, 60)).isFalse();
     }
 
     @Test
     void shouldTakeAppliedThatComesBeforeResolved() {
         begin(wanted("c", "a", "id", "a"), 0);
-        subscriptions.applied(1, 0, 1, 10);
-        subscriptions.appliedMoved();
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        routers.applied(1, 0, 1, 10);
+        interests.appliedMoved();
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
         assertThat(log).containsExactly("request 1 a a", "ready c");
     }
 
     @Test
     void shouldIgnoreAFencedOwner() {
         begin(wanted("c", "a", "id", "a"), 0);
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 30L));
-        assertThat(subscriptions.applied(1, 0, 20, 25)).isTrue();
-        assertThat(subscriptions.applied(1, 0, 19, 40)).isFalse();
-        subscriptions.appliedMoved();
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 30L));
+        assertThat(routers.applied(1, 0, 20, 25)).isTrue();
+        assertThat(routers.applied(1, 0, 19, 40)).isFalse();
+        interests.appliedMoved();
         assertThat(log).containsExactly("request 1 a a");
-        assertThat(subscriptions.accept(1, 0, 31))
+        assertThat(routers.accept(1, 0, 31))
                 .as("it has loaded all before its number")
                 .isTrue();
-        subscriptions.appliedMoved();
+        interests.appliedMoved();
         assertThat(log).endsWith("ready c");
     }
 
@@ -226,31 +239,31 @@ class SubscriptionsTest {
         activate(wanted("c", "a", "id", "a"), 1);
         PendingSubscription second = begin(wanted("d", "a", "id", "a"), 0);
         assertThat(log).containsExactly("ready d");
-        subscriptions.commit(second);
+        activations.commit(second);
         log.clear();
-        subscriptions.removeClient("c");
+        endSession("c");
         assertThat(log).isEmpty();
-        subscriptions.removeClient("d");
+        endSession("d");
         assertThat(log).endsWith("withdraw a a");
     }
 
     @Test
     void shouldRetryAnUnansweredRequestAndThenRefuseNamingWhatIsMissing() {
         begin(wanted("c", "a", "id", "a"), 0);
-        subscriptions.tick(RETRY - 1);
+        tick(RETRY - 1);
         assertThat(log).hasSize(1);
-        subscriptions.tick(RETRY);
+        tick(RETRY);
         assertThat(log).containsExactly("request 1 a a", "request 1 a a");
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 5L, 1, 5L));
-        subscriptions.applied(1, 1, 0, 5);
-        subscriptions.appliedMoved();
-        subscriptions.tick(TIMEOUT);
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 5L, 1, 5L));
+        routers.applied(1, 1, 0, 5);
+        interests.appliedMoved();
+        tick(TIMEOUT);
         assertThat(log)
                 .endsWith(
                         "withdraw a a",
                         "refused c 97 neighborhood not active after 15000 ms: the router has not applied partitions"
                                 + " [0]");
-        assertThat(subscriptions.interestCount()).isZero();
+        assertThat(interests.size()).isZero();
     }
 
     @Test
@@ -258,7 +271,7 @@ class SubscriptionsTest {
         subscriptions.restore(plain("c", "a"), 0);
         long now = 0;
         for (; now <= 600_000; now += 100) {
-            subscriptions.tick(now);
+            tick(now);
         }
         assertThat(log.stream().filter("request 1 * a"::equals))
                 .as("requests in 10 minutes")
@@ -269,12 +282,12 @@ class SubscriptionsTest {
     void shouldAskOftenAgainWhenASubscribeBeginsToWait() {
         subscriptions.restore(wanted("c", "a", "id", "a"), 0);
         for (long now = 0; now <= 300_000; now += 100) {
-            subscriptions.tick(now);
+            tick(now);
         }
         log.clear();
         begin(wanted("d", "a", "id", "a"), 300_000);
         for (long now = 300_000; now < 300_000 + TIMEOUT; now += 100) {
-            subscriptions.tick(now);
+            tick(now);
         }
         assertThat(log).hasSize(8).containsOnly("request 1 a a");
     }
@@ -282,7 +295,7 @@ class SubscriptionsTest {
     @Test
     void shouldPassOnTheResolversRefusalAndLeaveNothing() {
         begin(wanted("c", "a", "id", "a"), 0);
-        subscriptions.resolved(1, 1, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "$.stages[0]: unknown entity", Map.of());
+        interests.resolved(1, 1, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "$.stages[0]: unknown entity", Map.of());
         assertThat(log).containsExactly("request 1 a a", "withdraw a a", "refused c 83 $.stages[0]: unknown entity");
         assertThat(subscriptions.table().size()).isZero();
     }
@@ -292,10 +305,10 @@ class SubscriptionsTest {
         Subscription old = wanted("c", "a", "id", "a");
         activate(old, 1);
         PendingSubscription replacing = begin(wanted("c", "a", "id", "b"), 0);
-        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
+        interests.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
         assertThat(log).containsExactly("request 2 b a", "ready c");
         assertThat(subscriptions.table().get(old.key())).isEqualTo(old);
-        subscriptions.commit(replacing);
+        activations.commit(replacing);
         assertThat(log).endsWith("withdraw a a");
         assertThat(subscriptions.table().size()).isEqualTo(1);
     }
@@ -305,24 +318,24 @@ class SubscriptionsTest {
         Subscription old = wanted("c", "a", "id", "a");
         activate(old, 1);
         PendingSubscription replacing = begin(wanted("c", "a", "id", "b"), 0);
-        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
-        subscriptions.abort(replacing, "HiveMQ said no");
+        interests.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
+        activations.abort(replacing, "HiveMQ said no");
         assertThat(log).endsWith("withdraw b a");
         assertThat(subscriptions.table().get(old.key())).isEqualTo(old);
-        assertThat(subscriptions.interestCount()).isEqualTo(1);
+        assertThat(interests.size()).isEqualTo(1);
     }
 
     @Test
     void shouldLeaveNothingWhenTheClientGoesInAnyState() {
         begin(wanted("c", "a", "1", "a"), 0);
         begin(wanted("c", "a", "2", "b"), 0);
-        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
+        interests.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
         begin(wanted("c", "a", "3", "c"), 0);
-        subscriptions.resolved(3, 1, ReasonCode.SUCCESS, "", Map.of());
-        subscriptions.removeClient("c");
+        interests.resolved(3, 1, ReasonCode.SUCCESS, "", Map.of());
+        endSession("c");
         assertThat(log).contains("withdraw a a", "withdraw b a", "withdraw c a");
-        assertThat(subscriptions.interestCount()).isZero();
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
+        assertThat(interests.size()).isZero();
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
         assertThat(subscriptions.table().size()).isZero();
     }
 
@@ -330,9 +343,9 @@ class SubscriptionsTest {
     void shouldServePlainAtOnceAndRetryItsInterestForEver() {
         subscriptions.restore(plain("c", "a/#"), 0);
         assertThat(subscriptions.table().size()).isEqualTo(1);
-        subscriptions.tick(TIMEOUT * 10);
-        subscriptions.resolved(1, 1, ReasonCode.QUOTA_EXCEEDED, "later", Map.of());
-        subscriptions.tick(TIMEOUT * 20);
+        tick(TIMEOUT * 10);
+        interests.resolved(1, 1, ReasonCode.QUOTA_EXCEEDED, "later", Map.of());
+        tick(TIMEOUT * 20);
         assertThat(log).containsExactly("request 1 * a/#", "request 1 * a/#", "request 1 * a/#");
         subscriptions.restore(plain("c", "a/#"), 0);
         subscriptions.restore(plain("d", "a/#"), 0);
@@ -352,19 +365,19 @@ class SubscriptionsTest {
 
         log.clear();
         begin(wanted("c", "a", "other", "b"), 0);
-        subscriptions.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
-        subscriptions.tick(1);
+        interests.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
+        tick(1);
         assertThat(log).containsExactly("request 2 b a");
 
         sessions.catchingUp("c", false);
-        subscriptions.caughtUp("c");
+        activations.caughtUp("c");
         assertThat(log).containsExactly("request 2 b a", "ready c");
     }
 
     @Test
     void shouldRequestNoInterestForTopicsThatAreNotRouted() {
-        subscriptions.commit(begin(plain("c", "$SYS/#"), 0));
-        assertThat(subscriptions.removeClient("c")).containsExactly(plain("c", "$SYS/#"));
+        activations.commit(begin(plain("c", "$SYS/#"), 0));
+        assertThat(endSession("c")).containsExactly(plain("c", "$SYS/#"));
         assertThat(log).containsExactly("ready c");
     }
 
@@ -383,7 +396,7 @@ class SubscriptionsTest {
             PendingSubscription begun = begin(plain("c" + i, "a").with(large), 0);
             // Half of the subscriptions stay pending, because pending subscriptions count toward the limit too.
             if (i % 2 == 0) {
-                subscriptions.commit(begun);
+                activations.commit(begun);
             }
         }
         assertThat(log).last().asString().startsWith("refused c1399 97");
@@ -392,7 +405,7 @@ class SubscriptionsTest {
         begin(plain("other", "a").with(large), 0);
         assertThat(log).last().isEqualTo("ready other");
 
-        IntStream.range(0, 1_400).forEach(i -> subscriptions.removeClient("c" + i));
+        IntStream.range(0, 1_400).forEach(i -> endSession("c" + i));
         assertThat(subscriptions.table().bytes())
                 .isEqualTo(plain("first", "a").bytes()
                         + plain("other", "a").with(large).bytes());
@@ -432,14 +445,14 @@ class SubscriptionsTest {
         sessions.add("greedy", "greedy", null);
         sessions.add("other", "other", null);
         IntStream.range(0, 1_000).forEach(i -> begin(plain("greedy", "t/" + i), 0));
-        assertThat(subscriptions.waitingInterests()).isEqualTo(RequestWindows.MAX_IN_FLIGHT);
+        assertThat(interests.waiting()).isEqualTo(RequestWindows.MAX_IN_FLIGHT);
 
         begin(plain("other", "t/999"), 0);
-        assertThat(subscriptions.waitingInterests()).isEqualTo(RequestWindows.MAX_IN_FLIGHT + 1);
+        assertThat(interests.waiting()).isEqualTo(RequestWindows.MAX_IN_FLIGHT + 1);
 
         for (long requestId = 0; requestId < 2_000; requestId++) {
-            subscriptions.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
-            subscriptions.appliedMoved();
+            interests.resolved(requestId, 1, ReasonCode.SUCCESS, "", Map.of());
+            interests.appliedMoved();
         }
         assertThat(log).filteredOn(line -> line.startsWith("ready")).hasSize(1_001);
     }
@@ -450,30 +463,30 @@ class SubscriptionsTest {
         List<String> woken = new ArrayList<>();
         for (long i = 1; i <= clients; i++) {
             subscriptions.restore(plain("c" + i, "t/" + i), 0);
-            subscriptions.resolved(i, 1, ReasonCode.SUCCESS, "", Map.of(0, i, 1, i));
+            interests.resolved(i, 1, ReasonCode.SUCCESS, "", Map.of(0, i, 1, i));
             assertThat(subscriptions.areSettledOrWatch("c" + i, woken::add)).isFalse();
         }
 
         for (long i = 1; i <= clients; i++) {
             woken.clear();
             for (int partition = 0; partition < 2; partition++) {
-                subscriptions.applied(1, partition, 0, i);
-                subscriptions.appliedMoved();
+                routers.applied(1, partition, 0, i);
+                interests.appliedMoved();
             }
             assertThat(woken).containsExactly("c" + i);
         }
 
-        assertThat(subscriptions.applied.lookups).isLessThan(20L * clients);
+        assertThat(routers.lookups).isLessThan(20L * clients);
     }
 
     @Test
     void shouldNotWaitForTheBarrierOfARetry() {
         begin(plain("c", "a"), 0);
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
-        subscriptions.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 20L));
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 20L));
 
-        subscriptions.applied(1, 0, 1, 10);
-        subscriptions.appliedMoved();
+        routers.applied(1, 0, 1, 10);
+        interests.appliedMoved();
 
         assertThat(log).endsWith("ready c");
     }

@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -19,63 +18,55 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects the edge's {@link Subscriptions} to the Kafka topic {@code interests}. The store retries unanswered
+ * Connects the edge's {@link Interests} to the Kafka topic {@code interests}. The store retries unanswered
  * requests, and withdraws the unused interests that the edge left behind before a restart. After its construction, it
  * is confined to the edge loop.
  */
-public final class SubscriptionStore {
+public final class InterestStore {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
+    private static final Logger LOG = LoggerFactory.getLogger(InterestStore.class);
 
     private final Fencing fencing;
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
     private final InterestWriter writer;
-    private final Subscriptions subscriptions;
+    private final Interests interests;
 
     /**
-     * Creates the edge's subscriptions, and starts to follow the Kafka topic {@code interests}.
+     * Creates the edge's interests, and starts to follow the Kafka topic {@code interests}.
      *
      * @throws org.apache.kafka.common.KafkaException if Kafka is unavailable
      */
-    public SubscriptionStore(
+    public InterestStore(
             EdgeLifecycle lifecycle,
             Fencing fencing,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
             InterestWriter writer,
-            Generations generations,
-            ClientTable sessions) {
+            Generations generations) {
         this.fencing = fencing;
         this.config = config;
         this.loop = loop;
         this.metrics = metrics;
         this.writer = writer;
-        this.subscriptions = new Subscriptions(
+        this.interests = new Interests(
                 config.edge(),
                 writer,
-                sessions,
                 generations.all().stream().map(Generation::number).toList(),
                 config.tuning().retry().toMillis(),
                 new SecureRandom().nextLong() >>> 2);
         WithdrawnInterestReader withdrawn = WithdrawnInterestReader.follow(lifecycle, config);
 
-        loop.every(EdgeLoop.TICK, () -> subscriptions.tick(loop.now()));
+        loop.every(EdgeLoop.TICK, () -> interests.tick(loop.now()));
         loop.every(config.tuning().reconcile(), () -> renew(withdrawn.stillWithdrawn()));
-        metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", subscriptions.table()::size);
-        metrics.sampledGauge(loop, "hereabouts.edge.interests", subscriptions::interestCount);
-        metrics.sampledGauge(loop, "hereabouts.edge.interests.waiting", subscriptions::waitingInterests);
+        metrics.sampledGauge(loop, "hereabouts.edge.interests", interests::size);
+        metrics.sampledGauge(loop, "hereabouts.edge.interests.waiting", interests::waiting);
     }
 
-    public Subscriptions subscriptions() {
-        return subscriptions;
-    }
-
-    /** Returns whether Kafka has acknowledged all requests and withdrawals of interests. */
-    public boolean isFlushed() {
-        return writer.isFlushed();
+    public Interests interests() {
+        return interests;
     }
 
     /**
@@ -91,14 +82,15 @@ public final class SubscriptionStore {
     private void withdrawUnlessHeld(StoredInterest stored) {
         try {
             Interest interest = Keys.parseInterest(stored.key().array());
+            if (interests.contains(interest)) {
+                return;
+            }
             if (interest.isShared()) {
                 // The group is remembered, because routers may keep choosing this edge for a while, and those
                 // deliveries must be rerouted.
-                subscriptions.expect(interest.group());
+                interests.groups().leave(interest.group());
             }
-            if (!subscriptions.holds(interest)) {
-                writer.withdraw(interest);
-            }
+            writer.withdraw(interest);
         } catch (UndecodableException e) {
             LOG.warn("Skipping an interest of an earlier run: {}", e.getMessage());
         }
@@ -106,7 +98,7 @@ public final class SubscriptionStore {
 
     private void renew(Set<Interest> withdrawn) {
         for (Interest interest : withdrawn) {
-            if (!fencing.isFenced() && subscriptions.renew(interest, loop.now())) {
+            if (!fencing.isFenced() && interests.renew(interest, loop.now())) {
                 metrics.reconciled("withdrawn");
                 LOG.warn("Another process withdrew interest {}; requesting it again", interest);
             }
