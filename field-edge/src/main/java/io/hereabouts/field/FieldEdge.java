@@ -137,9 +137,9 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 config.edge().names());
         var shared = SharedSubscriptions.local(
                 loop, edgeMetrics, stored.peers(), fanOut, subscriptions, interests.groups(), log);
-        var outboxes = new Outboxes(config.edge(), edgeMetrics, loop.clock(), log, fanOut, shared);
+        var outboxes = new Outboxes(config.edge(), edgeMetrics, loop.clock(), log, table, fanOut, shared);
         var retained = new RetainedMessages(
-                edgeConfig, loop, edgeMetrics, journal, log, router, subscriptions.table(), outboxes);
+                edgeConfig, loop, edgeMetrics, journal, log, router, subscriptions.table(), outboxes, fanOut);
         var position = stored.checkpoint()
                 .orElseGet(() -> new LogPosition(config.edge().edge(), store.end(), new Watermarks()));
         var dispatcher = new DeliveryDispatcher(
@@ -147,7 +147,9 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 subscriptions,
                 activations,
                 interests.routers(),
+                fanOut,
                 outboxes,
+                edgeMetrics,
                 log,
                 List.of(shared),
                 new DeliveryDispatcher.Start(position, store.end()));
@@ -193,6 +195,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 interests,
                 subscriptions,
                 activations,
+                fanOut,
+                outboxes,
                 dispatcher,
                 shared,
                 retained,

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
-import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -150,11 +149,7 @@ final class JournalLog implements DeliveryLog {
         if (!handles.isEmpty()) {
             dispatcher.dispatch(routed(parsed, handles), loop.now());
         } else if (!recipient.isEmpty()) {
-            Routed routed = routed(parsed, handles);
-            Outboxes outboxes = dispatcher.outboxes();
-            outboxes.fanOut()
-                    .expand(router.handles(parsed), routed, recipient)
-                    .forEach(each -> outboxes.offer(each, routed.ref(), routed.message(), loop.now()));
+            dispatcher.dispatchTo(recipient, router.handles(parsed), routed(parsed, handles), loop.now());
         }
     }
 

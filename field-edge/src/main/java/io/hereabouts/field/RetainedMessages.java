@@ -1,6 +1,7 @@
 package io.hereabouts.field;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.RecordRef;
@@ -63,6 +64,7 @@ final class RetainedMessages implements RetainedSource {
     private final LocalRouter router;
     private final SubscriptionTable subscriptions;
     private final Outboxes outboxes;
+    private final FanOut fanOut;
     private final RetainedSenders senders;
     private final RetainedIndex<Retained> byKey = new RetainedIndex<>();
 
@@ -78,15 +80,18 @@ final class RetainedMessages implements RetainedSource {
             JournalLog log,
             LocalRouter router,
             SubscriptionTable subscriptions,
-            Outboxes outboxes) {
+            Outboxes outboxes,
+            FanOut fanOut) {
         this.log = log;
         this.loop = loop;
         this.router = router;
         this.subscriptions = subscriptions;
         this.outboxes = outboxes;
+        this.fanOut = fanOut;
         this.senders = new RetainedSenders(
                 subscriptions,
                 outboxes,
+                fanOut,
                 loop,
                 subscription -> CompletableFuture.completedFuture(matching(subscription)));
         journal.forEachRetained(row -> ParsedRow.of(row, config.names())
@@ -159,8 +164,7 @@ final class RetainedMessages implements RetainedSource {
     private void offer(Subscription subscription, Retained retained) {
         Routed routed = retained.routed;
         if (routed.ref().expiresAt() > loop.now()) {
-            outboxes.fanOut()
-                    .retained(subscription, routed.message())
+            fanOut.retained(subscription, routed.message())
                     .ifPresent(recipient -> outboxes.offer(recipient, routed.ref(), routed.message(), loop.now()));
         }
     }

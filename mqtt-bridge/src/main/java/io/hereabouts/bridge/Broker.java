@@ -4,6 +4,7 @@ import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
@@ -80,6 +81,8 @@ public final class Broker {
             Interests interests,
             Subscriptions subscriptions,
             Activations activations,
+            FanOut fanOut,
+            Outboxes outboxes,
             DeliveryDispatcher dispatcher,
             SharedSubscriptions shared,
             RetainedSource retained,
@@ -92,8 +95,7 @@ public final class Broker {
         this.devices = devices;
         this.security = security;
         this.publishing = publishing;
-        this.statuses = new StatusTopics(
-                config, loop, interests, subscriptions.table(), table, dispatcher.outboxes()::sendUnstored);
+        this.statuses = new StatusTopics(config, loop, interests, subscriptions.table(), table, outboxes::sendUnstored);
         this.named = new NamedSubscriptions(loop, metrics, devices, security, subscriptions.table());
         var authorizer = new SessionAuthorizer(config, loop, metrics, security, table, subscriptions.table());
         var wills = new WillWriter(fencing, config, loop, metrics, publishing, security::mayPublishWill);
@@ -129,7 +131,8 @@ public final class Broker {
                 loop,
                 sessions.directory(),
                 subscriptions,
-                dispatcher.outboxes(),
+                outboxes,
+                fanOut,
                 devices,
                 publishing.points(),
                 new AccessChecks(security, table));

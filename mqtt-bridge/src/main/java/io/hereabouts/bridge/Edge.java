@@ -142,7 +142,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 interestWriter,
                 writer,
                 logs);
-        var outboxes = new Outboxes(config, metrics, loop.clock(), logs, fanOut, shared);
+        var outboxes = new Outboxes(config, metrics, loop.clock(), logs, table, fanOut, shared);
         var retained = new RetainedPublications(
                 lifecycle,
                 config,
@@ -153,7 +153,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 generations,
                 interests,
                 subscriptions.table(),
-                outboxes);
+                outboxes,
+                fanOut);
         var security = new Security(lifecycle, health, config, loop, metrics, interests, generations);
         ReplayThrottle replays =
                 lifecycle.own(ReplayThrottle.start(config.kafka(), config.clientId("lag"), () -> config.topics()
@@ -175,7 +176,9 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 subscriptions,
                 activations,
                 interests.routers(),
+                fanOut,
                 outboxes,
+                metrics,
                 logs,
                 List.of(retained, shared),
                 consumer.start());
@@ -196,6 +199,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 interests,
                 subscriptions,
                 activations,
+                fanOut,
+                outboxes,
                 dispatcher,
                 shared,
                 retained,

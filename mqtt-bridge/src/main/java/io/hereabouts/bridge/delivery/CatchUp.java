@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
+import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.Activations;
@@ -76,6 +77,8 @@ final class CatchUp {
     private final DeliveryLog logs;
     private final Subscriptions subscriptions;
     private final Activations activations;
+    private final FanOut fanOut;
+    private final Events events;
     private final Outboxes outboxes;
     private final ClientTable sessions;
     private final LongSupplier consumed;
@@ -112,6 +115,7 @@ final class CatchUp {
             DeliveryLog logs,
             Subscriptions subscriptions,
             Activations activations,
+            FanOut fanOut,
             Outboxes outboxes,
             ClientTable sessions,
             LongSupplier consumed) {
@@ -119,6 +123,8 @@ final class CatchUp {
         this.logs = logs;
         this.subscriptions = subscriptions;
         this.activations = activations;
+        this.fanOut = fanOut;
+        this.events = fanOut.events();
         this.outboxes = outboxes;
         this.sessions = sessions;
         this.consumed = consumed;
@@ -130,7 +136,7 @@ final class CatchUp {
      */
     void add(Outbox outbox) {
         sessions.catchingUp(outbox.client, true);
-        outbox.progress.resumedAt = outboxes.clock.millis();
+        outbox.progress.resumedAt = outboxes.now();
         if (!outbox.progress.edge.equals(edge)) {
             resumeAt.put(outbox, consumed.getAsLong());
         }
@@ -294,7 +300,7 @@ final class CatchUp {
             outbox.markChanged();
             activations.caughtUp(outbox.client);
             // A placeholder of retained messages may have waited for the end of the catch-up.
-            outbox.pumpAndFlush(outboxes.clock.millis());
+            outbox.resume();
         }
     }
 
@@ -328,7 +334,7 @@ final class CatchUp {
         // Event detection is skipped unless a session that subscribes to events is catching up, because here it has to
         // visit every session that subscribes to the event "cross".
         boolean detects = !deliveries.isEmpty()
-                && outboxes.fanOut.events.clients().stream()
+                && events.clients().stream()
                         .anyMatch(client -> sessions.of(client).isCatchingUp());
         for (Routed routed : deliveries) {
             cohort = scan.moveTo(routed.ref().offset(), cohort);
@@ -351,15 +357,15 @@ final class CatchUp {
      * already have received it.
      */
     private void offer(Routed routed, Set<Outbox> readers, boolean detects) {
-        long now = outboxes.clock.millis();
+        long now = outboxes.now();
         List<Long> handles = routed.delivery().getHandles();
         Predicate<String> reads = client -> readers.contains(outboxes.of(client));
         Map<String, Boolean> accepted = new HashMap<>();
         Predicate<String> isNew = client -> accepted.computeIfAbsent(
                 client, first -> outboxOf(client).progress.accept(routed));
-        List<Detected> events = detects ? outboxes.fanOut.detect(handles, routed, reads.and(isNew)) : List.of();
+        List<Detected> detected = detects ? fanOut.detect(handles, routed, reads.and(isNew)) : List.of();
         for (Recipient recipient :
-                outboxes.fanOut.expand(handles, routed.message(), each -> reads.test(each.client()), events)) {
+                fanOut.expand(handles, routed.message(), each -> reads.test(each.client()), detected)) {
             Outbox outbox = outboxOf(recipient.client());
             if (recipient.group() != null
                     || (recipient.qos() == 0 && !outbox.detectsEvents())

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Activations;
 import io.hereabouts.bridge.subscription.AppliedPositions;
 import io.hereabouts.bridge.subscription.Subscriptions;
@@ -33,7 +34,9 @@ public final class DeliveryDispatcher {
 
     private final Subscriptions subscriptions;
     private final AppliedPositions routers;
+    private final FanOut fanOut;
     private final Outboxes outboxes;
+    private final EdgeMetrics metrics;
     private final DeliveryLog logs;
     private final List<DeliveryInterceptor> interceptors;
     private final CatchUp catchUp;
@@ -46,16 +49,20 @@ public final class DeliveryDispatcher {
             Subscriptions subscriptions,
             Activations activations,
             AppliedPositions routers,
+            FanOut fanOut,
             Outboxes outboxes,
+            EdgeMetrics metrics,
             DeliveryLog logs,
             List<DeliveryInterceptor> interceptors,
             Start start) {
         this.subscriptions = subscriptions;
         this.routers = routers;
+        this.fanOut = fanOut;
         this.outboxes = outboxes;
+        this.metrics = metrics;
         this.logs = logs;
         this.interceptors = List.copyOf(interceptors);
-        this.catchUp = new CatchUp(logs, subscriptions, activations, outboxes, sessions, () -> position()
+        this.catchUp = new CatchUp(logs, subscriptions, activations, fanOut, outboxes, sessions, () -> position()
                 .offset());
         this.watermarks = start.position().watermarks().copy();
         this.startOffset = start.endOffset();
@@ -72,7 +79,7 @@ public final class DeliveryDispatcher {
     }
 
     public Events events() {
-        return outboxes.fanOut.events;
+        return fanOut.events();
     }
 
     /** Returns the offset of the next delivery that the outbox's session has yet to process. */
@@ -91,11 +98,11 @@ public final class DeliveryDispatcher {
     public void dispatch(Routed routed, long now) {
         Delivery delivery = routed.delivery();
         if (!routers.accept(delivery.getGeneration(), delivery.getPartition(), delivery.getOwner())) {
-            outboxes.metrics.ignored("fenced_owner");
+            metrics.ignored("fenced_owner");
             return;
         }
         if (!watermarks.advance(delivery)) {
-            outboxes.metrics.duplicate();
+            metrics.duplicate();
             return;
         }
         boolean isOfThisRun = routed.ref().offset() >= startOffset;
@@ -108,10 +115,10 @@ public final class DeliveryDispatcher {
                     routed, handles, isOfThisRun && routed.message().hops() == 0, now);
         }
         List<Detected> events =
-                outboxes.fanOut.detectLive(handles, routed, client -> acceptsInOrder(outboxes.of(client), routed));
-        List<Recipient> recipients = outboxes.fanOut.expand(handles, routed.message(), included, events);
+                fanOut.detectLive(handles, routed, client -> acceptsInOrder(outboxes.of(client), routed));
+        List<Recipient> recipients = fanOut.expand(handles, routed.message(), included, events);
         if (recipients.isEmpty() && handles.size() == delivery.getHandles().size()) {
-            outboxes.metrics.ignored("no_subscription");
+            metrics.ignored("no_subscription");
         }
         for (Recipient recipient : recipients) {
             Outbox outbox = outboxes.of(recipient.client());
@@ -127,6 +134,16 @@ public final class DeliveryDispatcher {
             }
         }
         catchUp.dispatched(routed);
+    }
+
+    /**
+     * Queues the copies of a publication that is addressed to one client, and that no router has matched. Such a
+     * publication is not deduplicated.
+     */
+    public void dispatchTo(String client, List<Long> handles, Routed routed, long now) {
+        for (Recipient recipient : fanOut.expand(handles, routed, client)) {
+            outboxes.offer(recipient, routed.ref(), routed.message(), now);
+        }
     }
 
     private static boolean acceptsCopy(Outbox outbox, Recipient recipient, Routed routed) {
@@ -166,7 +183,7 @@ public final class DeliveryDispatcher {
      * the affected sessions. An offset below the current position means that the Kafka topic was recreated.
      */
     void gap(long offset) {
-        outboxes.metrics.dropped(DropReason.RETENTION, 1);
+        metrics.dropped(DropReason.RETENTION, 1);
         boolean wasRecreated = offset < position.offset();
         outboxes.reportGap(outbox -> (wasRecreated || outbox.progress.offset < offset)
                 && subscriptions.table().countOf(outbox.client) > 0);
@@ -197,7 +214,7 @@ public final class DeliveryDispatcher {
     /** Creates the outbox of a new session. */
     public Outbox open(String client) {
         long from = Math.max(startOffset, position.offset());
-        Outbox outbox = new Outbox(client, new Progress(position.edge(), from, null), outboxes);
+        Outbox outbox = outboxes.newOutbox(client, new Progress(position.edge(), from, null));
         outboxes.add(outbox);
         return outbox;
     }

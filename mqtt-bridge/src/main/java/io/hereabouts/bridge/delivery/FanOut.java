@@ -41,13 +41,12 @@ public final class FanOut {
      */
     private static final int MAX_WITHOUT_INDEX = 32;
 
-    final Events events;
-    final ClientTable sessions;
-
     /** The clients that connected with {@code upgrade-qos}, whose sessions treat QoS 0 publications as QoS 1. */
     private final Set<String> upgrading = new HashSet<>();
 
     private final SubscriptionTable table;
+    private final ClientTable sessions;
+    private final Events events;
     private final EdgeMetrics metrics;
     private final ExactTests tests;
     private final UserPropertyNames names;

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -54,6 +55,21 @@ final class MessageLoader {
             results.add(request.result());
         }
         return results;
+    }
+
+    /**
+     * Loads the messages of the copies from Kafka. Then passes each copy with its message to {@code each}, in order,
+     * and runs {@code done}. The message is empty if Kafka no longer has it.
+     */
+    void load(List<Copy> copies, BiConsumer<Copy, Optional<Message>> each, Runnable done) {
+        var messages = load(copies.stream().map(copy -> copy.ref).toList());
+        EdgeLoop.watch(CompletableFuture.allOf(messages.toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> {
+                    for (int i = 0; i < copies.size(); i++) {
+                        each.accept(copies.get(i), messages.get(i).join());
+                    }
+                    done.run();
+                }));
     }
 
     private void read(TopicPartition log, NavigableMap<Long, List<Request>> requests, long offset) {

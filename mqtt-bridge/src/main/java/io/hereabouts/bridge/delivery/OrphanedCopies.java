@@ -1,6 +1,8 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -34,6 +36,9 @@ public final class OrphanedCopies {
 
     private final Outboxes outboxes;
     private final Outboxes.Reassigner members;
+    private final MessageLoader loader;
+    private final SharedBudget queues;
+    private final EdgeMetrics metrics;
     private final Deque<NumberedPage> pages = new ArrayDeque<>();
 
     /** The copies of the first page that have yet to be passed on. Empty until that page is decoded. */
@@ -45,9 +50,17 @@ public final class OrphanedCopies {
     private long lastNumber;
     private boolean passing;
 
-    OrphanedCopies(Outboxes outboxes, Outboxes.Reassigner members) {
+    OrphanedCopies(
+            Outboxes outboxes,
+            Outboxes.Reassigner members,
+            MessageLoader loader,
+            SharedBudget queues,
+            EdgeMetrics metrics) {
         this.outboxes = outboxes;
         this.members = members;
+        this.loader = loader;
+        this.queues = queues;
+        this.metrics = metrics;
     }
 
     /** Queues the copies of shared subscriptions in these pages for other members. Ignores all other copies. */
@@ -79,7 +92,7 @@ public final class OrphanedCopies {
     private void append(Page page) {
         pages.add(new NumberedPage(++lastNumber, page));
         unstored.add(pages.getLast());
-        outboxes.queues.add(null, page.framed().length);
+        queues.add(null, page.framed().length);
     }
 
     private void passNextBatch() {
@@ -102,11 +115,11 @@ public final class OrphanedCopies {
             batch.add(decoded.remove());
             if (decoded.isEmpty()) {
                 emptiedPages.add(pages.remove().number());
-                outboxes.queues.add(null, -page.framed().length);
+                queues.add(null, -page.framed().length);
             }
         }
         List<CompletableFuture<Void>> passed = new ArrayList<>();
-        outboxes.load(batch, (copy, message) -> passed.add(pass(copy, message)), () -> {
+        loader.load(batch, (copy, message) -> passed.add(pass(copy, message)), () -> {
             outboxes.flush();
             EdgeLoop.watch(CompletableFuture.allOf(passed.toArray(CompletableFuture<?>[]::new))
                     .thenRun(() -> {
@@ -119,10 +132,10 @@ public final class OrphanedCopies {
 
     private CompletableFuture<Void> pass(Copy copy, Optional<Message> loaded) {
         if (loaded.isEmpty()) {
-            outboxes.metrics.dropped(DropReason.RETENTION, copy.recipient.qos());
+            metrics.dropped(DropReason.RETENTION, copy.recipient.qos());
             return CompletableFuture.completedFuture(null);
         }
-        long now = outboxes.clock.millis();
+        long now = outboxes.now();
         Message message = loaded.get();
         return members.reassign(copy.recipient, message, member -> outboxes.offer(member, copy.ref, message, now), now);
     }
@@ -138,9 +151,9 @@ public final class OrphanedCopies {
      */
     public Map<Long, StoredQueue> takeUnstored(EdgeId edge) {
         closePage();
-        Map<Long, StoredQueue> queues = new LinkedHashMap<>();
+        Map<Long, StoredQueue> encoded = new LinkedHashMap<>();
         for (NumberedPage each : unstored) {
-            queues.put(
+            encoded.put(
                     each.number(),
                     StoredQueue.newBuilder(StoredOutbox.emptyAt(edge, 0))
                             .setFront(ByteBuffer.wrap(each.page().framed()))
@@ -148,7 +161,7 @@ public final class OrphanedCopies {
                             .build());
         }
         unstored.clear();
-        return queues;
+        return encoded;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.event.Events;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -7,9 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -17,20 +16,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues and sends the messages of one session. The number of unacknowledged messages never exceeds the client's
- * Receive Maximum.
+ * The messages that one session has yet to receive or acknowledge. Each offered copy is delivered, dropped for exactly
+ * one reason, or passed to another member of its shared subscription.
  *
- * <p>Each offered copy is delivered, dropped for exactly one reason, or passed to another member of its shared
- * subscription. After a loss, the next PUBLISH reports the number of lost messages in {@code messages-lost}.
+ * <p>A copy waits in the {@link Qos0Queue} or, at QoS 1 and 2, in the {@link CopyQueue}, if {@link QueueLimits} finds
+ * space for it. A {@link Placeholder} holds back both queues. While the client is connected, a {@link Transmitter}
+ * sends the copies, and keeps those of QoS 1 and 2 in the {@link SendWindow} until they are acknowledged. An offline
+ * session has no QoS 0 copies and no {@link Payloads} in memory.
  *
- * <p>A copy of QoS 1 or 2 keeps its payload in memory only while the client keeps up. Otherwise only a
- * {@link RecordRef} is kept, and the payload is loaded from Kafka again before the copy is sent.
- *
- * <p>For each QoS 2 message, a persistent session is stored twice (MQTT 5.0 §4.3.3). The write before the PUBLISH
- * ensures that the PUBLISH is resent with the same packet id after a crash. The write before the PUBREL ensures that
- * the PUBLISH is not resent afterwards.
- *
- * <p>Does no I/O itself. Times are milliseconds since 1970. Owned by the edge loop.
+ * <p>The outbox also knows whether its {@linkplain StoredOutbox stored form} has to be written again. Does no I/O
+ * itself. Times are milliseconds since 1970. Owned by the edge loop.
  */
 public final class Outbox {
 
@@ -44,35 +39,21 @@ public final class Outbox {
         void whenStored(Runnable task);
     }
 
-    /** The limit on the memory for one client's QoS 1 and 2 payloads. */
-    private static final long MAX_LOADED_BYTES = 8L << 20;
-
-    private static final long LOAD_BYTES = 1L << 20;
-
-    /**
-     * The limit on the bytes that may wait for the socket. Sending pauses at this limit. The link confirms its writes
-     * about every {@link #REPORT_BYTES}.
-     */
-    private static final long MAX_UNWRITTEN_BYTES = 512L << 10;
-
-    private static final long REPORT_BYTES = 64L << 10;
-
     final String client;
+    final Progress progress;
+    final Qos0Queue qos0;
     final CopyQueue waiting;
     final SendWindow window = new SendWindow();
     final Deque<Placeholder> placeholders = new ArrayDeque<>(0);
+    final Payloads payloads;
+    final LossReport losses = new LossReport();
 
     /** The placeholders with which the outbox was decoded, until {@link Placeholder#takeStored} is called. */
     List<StoredPlaceholder> storedPlaceholders = List.of();
 
-    /**
-     * The user whose share of memory this outbox consumes; null without a security file. The payloads of one outbox may
-     * take no more memory than is still available to that user, so some always remains for the user's other clients.
-     */
+    /** The user whose share of memory this outbox consumes; null without a security file. */
     @Nullable
     String user;
-
-    Progress progress;
 
     /**
      * True if the session's stored cursor is out of date. Queuing an ordinary copy does not set this field, because a
@@ -93,59 +74,35 @@ public final class Outbox {
     /** The rounded queue length under which {@link LongestQueues} has sorted this outbox. */
     int roundedLength;
 
-    /**
-     * The number of lost messages that still have to be reported in {@code messages-lost}. A number that was reported
-     * at QoS 1 or 2 is subtracted only when the client has acknowledged that PUBLISH.
-     */
-    long lost;
-
-    /** The part of {@link #lost} that was reported in PUBLISH packets that are not yet acknowledged. */
-    private long lostInFlight;
+    /** The memory that {@link QueueLimits} has charged for {@link #waiting}. */
+    long chargedQueueBytes;
 
     private final Outboxes outboxes;
-    private final Deque<Copy> qos0 = new ArrayDeque<>(2);
-    private @Nullable Connection connection;
-    private @Nullable Storage storage;
-    private long qos0Bytes;
-    private long qos0HeadIndex;
-    private long loadedBytes;
-    private long queueBytes;
+    private final QueueLimits limits;
+    private final Events events;
+
+    /** Null while the client is offline. */
+    private @Nullable Transmitter transmitter;
+
     private int countedInFlight;
     private int countedWaiting;
-    private boolean loading;
 
-    /** The outbox's state for the current connection, which is discarded when the client disconnects. */
-    private static final class Connection {
-        final Link link;
-        final int window;
-        final long openedAt;
-        List<Outbound> batch = new ArrayList<>();
-        long unwrittenBytes;
-        long unreportedBytes;
-
-        /**
-         * True if an overflow of the queue marks the client as slow. False until the queue has been empty once, because
-         * a backlog from the time offline is not the client's fault.
-         */
-        boolean mayBeSlow;
-
-        Connection(Link link, int maxWindow, long openedAt) {
-            this.openedAt = openedAt;
-            this.link = link;
-            this.window = Math.min(link.options().receiveMaximum(), maxWindow);
-        }
-
-        boolean accepts(Outbound.Publish packet) {
-            long limit = link.options().maxPacketBytes();
-            return limit >= PacketSize.MAX || PacketSize.of(packet) <= limit;
-        }
-    }
-
-    Outbox(String client, Progress progress, Outboxes outboxes) {
+    Outbox(String client, Progress progress, Outboxes outboxes, QueueLimits limits, Payloads payloads, Events events) {
         this.client = client;
         this.progress = progress;
         this.outboxes = outboxes;
+        this.limits = limits;
+        this.payloads = payloads;
+        this.events = events;
+        this.qos0 = new Qos0Queue(payloads);
         this.waiting = new CopyQueue(client);
+    }
+
+    /** Begins to charge the outbox's memory to a user. The user of a stored outbox is known only after decoding. */
+    void chargeTo(@Nullable String owner) {
+        user = owner;
+        payloads.chargeTo(owner);
+        account();
     }
 
     /**
@@ -155,13 +112,10 @@ public final class Outbox {
      */
     public void connected(Link link, @Nullable Storage persistent, long now) {
         disconnected();
-        Connection opened = new Connection(link, outboxes.maxInFlight, now);
-        opened.mayBeSlow = isEmpty();
-        connection = opened;
-        storage = persistent;
+        transmitter = outboxes.newTransmitter(this, link, persistent, now);
         if (upgradesQos != link.options().upgradesQos()) {
             upgradesQos = link.options().upgradesQos();
-            outboxes.fanOut.setUpgradesQos(client, upgradesQos);
+            outboxes.upgradesQosChanged(this);
             if (persistent != null) {
                 // The session is stored now, because the choice of upgrade-qos must survive a crash. An idle session
                 // might otherwise not be written for a long time.
@@ -174,35 +128,43 @@ public final class Outbox {
 
     /** Stops sending, drops the QoS 0 copies, and frees all payloads. Copies of QoS 1 and 2 stay queued. */
     public void disconnected() {
-        if (connection == null) {
+        if (transmitter == null) {
             return;
         }
-        flush();
-        connection = null;
-        while (!qos0.isEmpty()) {
-            outboxes.dropped(removeQos0(), DropReason.OFFLINE);
+        transmitter.flush();
+        transmitter = null;
+        while (qos0.size() > 0) {
+            countDrop(qos0.remove(), DropReason.OFFLINE);
         }
-        window.copies().forEach(this::unload);
-        waiting.front().forEach(this::unload);
+        window.copies().forEach(payloads::free);
+        waiting.front().forEach(payloads::free);
         placeholders.forEach(Placeholder::unload);
         account();
     }
 
+    boolean isConnected() {
+        return transmitter != null;
+    }
+
     OptionalLong connectedAt() {
-        return connection == null ? OptionalLong.empty() : OptionalLong.of(connection.openedAt);
+        return transmitter == null ? OptionalLong.empty() : OptionalLong.of(transmitter.connectedAt);
+    }
+
+    /** Returns whether the session ends with its current connection. Such a session has no stored cursor. */
+    boolean isTransient() {
+        return transmitter != null && !transmitter.isPersistent();
     }
 
     /**
-     * Queues a copy, or drops a copy if the queue is full. Packets that are ready go out at the next {@link #flush}.
+     * Queues a copy, or drops a copy if the queue is full. Packets that are ready go out at the next
+     * {@link Outboxes#flush}.
      */
     void offer(Copy copy, Message message, long now) {
         if (copy.recipient.qos() == 0) {
             offerQos0(copy, message);
-        } else if (makeSpaceFor(copy, now)) {
-            long bytes = loadedBytes + copy.ref.loadedBytes();
-            boolean fits = loadedBytes == 0 || bytes <= Math.min(MAX_LOADED_BYTES, outboxes.payloads.available(user));
-            if (connection != null && fits && waiting.hasSpaceInFront()) {
-                load(copy, message);
+        } else if (limits.makeSpace(this, copy, now)) {
+            if (isConnected() && payloads.hasSpaceFor(copy) && waiting.hasSpaceInFront()) {
+                payloads.keep(copy, message);
             }
             waiting.add(copy);
             outboxes.watch(this);
@@ -211,96 +173,44 @@ public final class Outbox {
     }
 
     private void offerQos0(Copy copy, Message message) {
-        if (connection == null) {
-            outboxes.dropped(copy, DropReason.OFFLINE);
-            return;
+        if (!isConnected()) {
+            countDrop(copy, DropReason.OFFLINE);
+        } else if (limits.makeSpaceAtQos0(this, copy)) {
+            qos0.add(copy, message);
         }
-        int bytes = copy.ref.loadedBytes();
-        while (!qos0.isEmpty()
-                && qos0Bytes + bytes > Math.min(outboxes.limits.queueBytes(), outboxes.payloads.available(user))) {
-            boolean discardsOldest = outboxes.discardsOldest();
-            overflowed(discardsOldest ? removeQos0() : copy);
-            if (!discardsOldest) {
-                return;
+    }
+
+    /** Queues retained messages ahead of all other copies, whatever the limits. The client must be connected. */
+    void insertAtHead(List<Placeholder.Insertion> batch) {
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            Placeholder.Insertion next = batch.get(i);
+            // Only the oldest copy decides whether the outbox is lagging, and copies from earlier rounds may wait
+            // behind this one. RESTORED keeps the outbox lagging, so that a restore does not skip those copies.
+            Copy copy = new Copy(next.ref(), next.recipient(), Copy.RESTORED);
+            if (copy.recipient.qos() > 0) {
+                outboxes.needCursor(client);
+                waiting.addFirst(copy);
+                payloads.keep(copy, next.message());
+            } else {
+                qos0.addFirst(copy, next.message());
             }
         }
-        copy.message = message;
-        qos0.add(copy);
-        qos0Bytes += bytes;
-        outboxes.payloads.add(user, bytes);
-    }
-
-    private Copy removeQos0() {
-        Copy copy = qos0.remove();
-        qos0HeadIndex++;
-        qos0Bytes -= copy.ref.loadedBytes();
-        outboxes.payloads.add(user, -copy.ref.loadedBytes());
-        return copy;
-    }
-
-    /**
-     * Makes space for a new copy if the session's queue is at its limit of length or memory, by dropping either older
-     * copies or the new copy. Returns false if the new copy was dropped.
-     */
-    private boolean makeSpaceFor(Copy copy, long now) {
-        Copy oldest = waiting.peek();
-        if (oldest == null || (waiting.size() + window.size() < outboxes.maxMessages && findMemory(now))) {
-            return true;
-        }
-        if (outboxes.discardsOldest() || whyUndeliverable(oldest, now) != null) {
-            dropOldest(now);
-            return true;
-        }
-        overflowed(copy);
-        return false;
-    }
-
-    /**
-     * Tries to find memory for one more copy in the user's share. If the share is used up, drops the oldest copies of
-     * the user's longest queue until enough is free, which takes at most about one page of copies. Returns false if the
-     * share is used up and no other queue is longer than this one.
-     */
-    private boolean findMemory(long now) {
-        account();
-        long goal = Math.min(0, outboxes.queues.available(user)) + CopyQueue.COPY_BYTES;
-        while (outboxes.queues.available(user) < goal) {
-            Outbox longest = outboxes.longestQueues.longerThan(this);
-            if (longest == null) {
-                return false;
-            }
-            longest.dropOldest(now);
-            // The peek decodes the queue's next page now. Decoded copies take more memory than a page, and this loop
-            // must free that memory too.
-            longest.waiting.peek();
-            longest.account();
-        }
-        return true;
-    }
-
-    private void dropOldest(long now) {
-        Copy oldest = Objects.requireNonNull(waiting.peek());
-        finish(waiting.remove());
-        DropReason reason = whyUndeliverable(oldest, now);
-        if (reason == null) {
-            overflowed(oldest);
-        } else {
-            outboxes.dropped(oldest, reason);
+        markChanged();
+        // QoS 0 means at most once, so these copies wait until the stored placeholder no longer includes them.
+        if (transmitter != null && hasNextQos0()) {
+            transmitter.holdUntilStored(qos0.head());
         }
     }
 
-    private @Nullable DropReason whyUndeliverable(Copy copy, long now) {
-        if (copy.ref.expiresAt() <= now) {
-            return DropReason.EXPIRED;
-        }
-        return now - copy.ref.appendedAt() > outboxes.retentionMillis ? DropReason.RETENTION : null;
+    /** Returns whether a QoS 1 or 2 copy is queued and is not held back by a placeholder. */
+    boolean hasNextWaiting() {
+        return waiting.size() > 0
+                && (placeholders.isEmpty() || waiting.headIndex < placeholders.element().waitingIndex);
     }
 
-    private void overflowed(Copy dropped) {
-        outboxes.dropped(dropped, DropReason.CLIENT_QUEUE_FULL);
-        if (connection != null && connection.mayBeSlow && dropped.recipient.retain() != RetainFlag.RETAINED) {
-            connection.mayBeSlow = false;
-            outboxes.handleSlowClient(connection.link);
-        }
+    /** Returns whether a QoS 0 copy is queued and is not held back by a placeholder. */
+    boolean hasNextQos0() {
+        return qos0.size() > 0 && (placeholders.isEmpty() || qos0.headIndex < placeholders.element().qos0Index);
     }
 
     /**
@@ -308,372 +218,90 @@ public final class Outbox {
      * connection.
      */
     public void acknowledged(Link link, List<Acknowledgement> acknowledgements, long now) {
-        Connection present = connection;
-        if (present == null || !present.link.equals(link)) {
+        Transmitter current = transmitter;
+        if (current == null || !current.link.equals(link)) {
             return;
         }
         for (Acknowledgement each : acknowledgements) {
-            Copy copy = window.get(each.packetId());
-            if (copy != null && copy.state != Copy.State.ADMITTED) {
-                acknowledged(copy, each.kind());
-            }
+            current.acknowledged(each);
         }
-        present.mayBeSlow |= isEmpty();
+        current.mayBeSlow |= isEmpty();
         pumpAndFlush(now);
     }
 
-    private void acknowledged(Copy copy, Acknowledgement.Kind kind) {
-        if (copy.state == Copy.State.SENT) {
-            outboxes.metrics.delivered(copy.recipient.qos());
-        }
-        confirmLossReport(copy);
-        if (kind == Acknowledgement.Kind.RECEIVED) {
-            release(copy);
-        } else {
-            window.remove(copy);
-            finish(copy);
-        }
+    /** Continues with a copy that was {@linkplain Transmitter#holdUntilStored held} until the session was stored. */
+    void stored(Copy copy) {
+        copy.storing = false;
+        pump(outboxes.now());
     }
 
-    /** Schedules the PUBREL of a QoS 2 copy, which is sent once the session is stored. */
-    private void release(Copy copy) {
-        unload(copy);
-        copy.state = Copy.State.RECEIVED;
-        markChanged();
-        window.schedule(copy);
-        store(copy);
+    /** Sends all copies that can be sent now. Call it when something has ended for which the outbox was waiting. */
+    void resume() {
+        pumpAndFlush(outboxes.now());
     }
 
-    private void store(Copy copy) {
-        if (storage != null && !copy.storing) {
-            copy.storing = true;
-            storage.whenStored(() -> {
-                copy.storing = false;
-                pump(outboxes.clock.millis());
-            });
-        }
-    }
-
-    void append(Placeholder placeholder) {
-        placeholder.waitingIndex = waiting.headIndex + waiting.size();
-        placeholder.qos0Index = qos0HeadIndex + qos0.size();
-        placeholders.add(placeholder);
-    }
-
-    void insertBefore(Placeholder head, List<Placeholder.Insertion> batch) {
-        // The placeholder is moved to the head of both queues. A full queue may have dropped copies behind the
-        // placeholder, and the index of its head is then beyond the placeholder's index.
-        head.waitingIndex = waiting.headIndex;
-        head.qos0Index = qos0HeadIndex;
-        for (int i = batch.size() - 1; i >= 0; i--) {
-            Placeholder.Insertion next = batch.get(i);
-            // Only the oldest copy decides whether the outbox is lagging, and copies from earlier rounds may wait
-            // behind this one. RESTORED keeps the outbox lagging, so that a restore does not skip those copies.
-            Copy copy = new Copy(next.ref(), next.recipient(), Copy.RESTORED);
-            if (copy.recipient.qos() > 0) {
-                outboxes.needingCursor.add(client);
-                waiting.addFirst(copy);
-                load(copy, next.message());
-            } else {
-                copy.message = next.message();
-                qos0.addFirst(copy);
-                qos0HeadIndex--;
-                qos0Bytes += copy.ref.loadedBytes();
-                outboxes.payloads.add(user, copy.ref.loadedBytes());
-            }
-        }
-        markChanged();
-        // QoS 0 means at most once, so these copies wait until the stored placeholder no longer includes them.
-        if (hasNextQos0()) {
-            store(qos0.element());
-        }
-    }
-
-    /** Returns whether a QoS 1 or 2 copy is queued and is not held back by a placeholder. */
-    private boolean hasNextWaiting() {
-        return waiting.size() > 0
-                && (placeholders.isEmpty() || waiting.headIndex < placeholders.element().waitingIndex);
-    }
-
-    /** Returns whether a QoS 0 copy is queued and is not held back by a placeholder. */
-    private boolean hasNextQos0() {
-        return !qos0.isEmpty() && (placeholders.isEmpty() || qos0HeadIndex < placeholders.element().qos0Index);
-    }
-
-    void pumpAndFlush(long now) {
+    private void pumpAndFlush(long now) {
         pump(now);
-        flush();
+        if (transmitter != null) {
+            transmitter.flush();
+        }
     }
 
-    /**
-     * Prepares packets until the queues are empty, the send window is full, or too many bytes wait for the socket. The
-     * packets go out at the next {@link #flush}.
-     */
     private void pump(long now) {
-        Connection to = connection;
-        boolean progressed = true;
-        while (to != null && progressed && to.unwrittenBytes < MAX_UNWRITTEN_BYTES) {
-            progressed = sendDue(to, now) || admit(to, now);
-            progressed |= sendQos0(to, now);
-        }
-        // A session that is catching up may still lack the neighborhoods and areas that select its retained messages.
-        if (!placeholders.isEmpty()
-                && to != null
-                && !isCatchingUp()
-                && !hasNextWaiting()
-                && !hasNextQos0()
-                && window.nextDue() == null) {
-            placeholders.element().reachedHead();
+        if (transmitter != null) {
+            transmitter.pump(now);
+            // A session that is catching up may still lack the neighborhoods and areas that select its retained
+            // messages.
+            if (!placeholders.isEmpty()
+                    && !isCatchingUp()
+                    && !hasNextWaiting()
+                    && !hasNextQos0()
+                    && window.nextDue() == null) {
+                placeholders.element().reachedHead();
+            }
         }
         account();
     }
 
-    /** Reports the queue's current size to the memory budget, to the edge's totals, and to {@link LongestQueues}. */
+    /** Reports the current size of the queues to {@link QueueLimits}, and to the edge's totals. */
     void account() {
-        if (waiting.bytes() != queueBytes) {
-            outboxes.queues.add(user, waiting.bytes() - queueBytes);
-            queueBytes = waiting.bytes();
-        }
-        outboxes.longestQueues.update(this);
-        outboxes.inFlight += window.size() - countedInFlight;
+        limits.charge(this);
+        int queued = waiting.size() + qos0.size();
+        outboxes.addToBacklog(window.size() - countedInFlight, queued - countedWaiting);
         countedInFlight = window.size();
-        outboxes.waiting += waiting.size() + qos0.size() - countedWaiting;
-        countedWaiting = waiting.size() + qos0.size();
+        countedWaiting = queued;
     }
 
-    private boolean sendQos0(Connection to, long now) {
-        if (!hasNextQos0() || qos0.element().storing) {
-            return false;
-        }
-        Copy copy = removeQos0();
-        DropReason failure = send(to, copy, now);
-        if (failure == null) {
-            outboxes.metrics.delivered(0);
-            confirmLossReport(copy);
-        } else {
-            outboxes.dropped(copy, failure);
-        }
-        return true;
+    /** Ends a copy of QoS 1 or 2 that the caller has removed from the queue or the send window. */
+    void finish(Copy copy) {
+        payloads.free(copy);
+        copy.state = Copy.State.DONE;
+        markChanged();
     }
 
-    /**
-     * Moves the next queued copy into the send window, or drops that copy if it has expired. Returns false if nothing
-     * could be done, because no copy is ready, the window is full, or the payload must be loaded first.
-     */
-    private boolean admit(Connection to, long now) {
-        Copy copy = waiting.peek();
-        if (copy == null || !hasNextWaiting() || window.size() >= to.window) {
-            return false;
-        }
-        // The last copy of a page is loaded even if it has expired. Other tasks run during that read, so that dropping
-        // millions of expired copies does not block the edge loop.
-        if (copy.ref.expiresAt() <= now && !(waiting.isAtEndOfPage() && copy.needsLoading())) {
-            drop(waiting.remove(), DropReason.EXPIRED);
-        } else if (copy.needsLoading()) {
-            // Loading is limited by memory. Otherwise payloads would pile up in the send window while a QoS 2 packet at
-            // its head waits for the session to be stored.
-            if (window.nextDue() == null
-                    || loadedBytes < Math.min(MAX_LOADED_BYTES, outboxes.payloads.available(user))) {
-                loadNext();
-            }
-            return false;
-        } else {
-            window.admit(waiting.remove());
-            window.schedule(copy);
-            if (copy.recipient.qos() == 2) {
-                store(copy);
-            }
-        }
-        return true;
-    }
-
-    /**
-     * Sends the next pending PUBLISH or PUBREL of the send window, or drops its copy if that cannot be sent. Returns
-     * false if no packet is pending, or if the packet must wait for its payload or for the session to be stored.
-     */
-    private boolean sendDue(Connection to, long now) {
-        Copy copy = window.nextDue();
-        if (copy == null || copy.storing) {
-            return false;
-        }
-        if (copy.needsLoading()) {
-            loadNext();
-            return false;
-        }
-        window.cancel(copy);
-        if (copy.state == Copy.State.RECEIVED) {
-            write(to, new Outbound.Release(copy.packetId));
-            return true;
-        }
-        DropReason failure = send(to, copy, now);
-        if (failure == null) {
-            copy.state = Copy.State.SENT;
-            unload(copy);
-            return true;
-        }
-        withdrawLossReport(copy);
-        if (copy.state == Copy.State.SENT && copy.recipient.qos() == 2) {
-            // The PUBLISH cannot be resent, but a PUBREL is still sent. The client may have stored the packet id, and
-            // without a PUBREL it would discard the next message with that id as a duplicate.
-            outboxes.dropped(copy, failure);
-            release(copy);
-        } else {
-            window.remove(copy);
-            drop(copy, failure);
-        }
-        return true;
-    }
-
-    /**
-     * Adds the copy's PUBLISH to the next batch of packets, and returns null. If the copy cannot be sent, returns the
-     * reason instead.
-     */
-    private @Nullable DropReason send(Connection to, Copy copy, long now) {
-        boolean duplicate = copy.state == Copy.State.SENT;
-        if (Expiry.isTooLate(copy.ref.expiresAt(), copy.recipient.qos(), duplicate, now)) {
-            return DropReason.EXPIRED;
-        }
-        if (copy.message == null) {
-            return DropReason.RETENTION;
-        }
-        if (!duplicate && !outboxes.fanOut.isInside(client, copy.message)) {
-            return DropReason.OUTSIDE_GEOFENCE;
-        }
-        CopyForm form = copy.recipient.form();
-        if (!form.fits(copy.message)) {
-            return DropReason.PACKET_TOO_LARGE;
-        }
-        Message message = form.apply(copy.message, outboxes.names);
-        var packet = new Outbound.Publish(
-                copy.recipient,
-                to.link.options().wantsEventTimes() ? message.withEventTime(outboxes.names) : message,
-                copy.packetId,
-                duplicate,
-                copy.ref.expiresAt(),
-                outboxes.names);
-        if (!to.accepts(packet)) {
-            return DropReason.PACKET_TOO_LARGE;
-        }
-        write(to, lost == 0 ? packet : addLossReport(to, copy, packet));
-        to.unwrittenBytes += copy.ref.loadedBytes();
-        to.unreportedBytes += copy.ref.loadedBytes();
-        outboxes.sent(packet, now);
-        return null;
-    }
-
-    /**
-     * Returns the packet with the user property {@code messages-lost}. If that would exceed the client's Maximum Packet
-     * Size, returns the packet unchanged, and a later packet reports the loss.
-     */
-    private Outbound.Publish addLossReport(Connection to, Copy copy, Outbound.Publish packet) {
-        // A client may discard a QoS 2 duplicate unread, so such a packet must not report any new loss.
-        boolean mayBeDiscarded = packet.duplicate() && copy.recipient.qos() == 2;
-        Outbound.Publish reporting = packet.withLost(copy.reportedLost + (mayBeDiscarded ? 0 : lost - lostInFlight));
-        withdrawLossReport(copy);
-        if (!to.accepts(reporting)) {
-            return packet;
-        }
-        copy.reportedLost = reporting.lost();
-        lostInFlight += copy.reportedLost;
-        return reporting;
-    }
-
-    private void confirmLossReport(Copy copy) {
-        if (copy.reportedLost > 0) {
-            markChanged();
-        }
-        lost -= copy.reportedLost;
-        withdrawLossReport(copy);
-    }
-
-    private void withdrawLossReport(Copy copy) {
-        lostInFlight -= copy.reportedLost;
-        copy.reportedLost = 0;
-    }
-
-    private void write(Connection to, Outbound packet) {
-        if (to.batch.isEmpty()) {
-            outboxes.flushLater(this);
-        }
-        to.batch.add(packet);
-    }
-
-    /** Passes all packets that are ready to the connection, as one batch. */
-    void flush() {
-        Connection to = connection;
-        if (to == null || to.batch.isEmpty()) {
-            return;
-        }
-        List<Outbound> batch = to.batch;
-        to.batch = new ArrayList<>();
-        long bytes = to.unreportedBytes;
-        if (bytes < REPORT_BYTES) {
-            to.link.send(batch, null);
-            return;
-        }
-        to.unreportedBytes = 0;
-        to.link.send(batch, () -> {
-            to.unwrittenBytes -= bytes;
-            pumpAndFlush(outboxes.clock.millis());
-        });
-    }
-
-    /**
-     * Starts loading the payloads of the next copies from Kafka: about {@link #LOAD_BYTES}, or less if memory is short,
-     * but at least one payload. Does nothing while a load is under way.
-     */
-    private void loadNext() {
-        if (loading) {
-            return;
-        }
-        List<Copy> next = new ArrayList<>();
-        long free = Math.min(LOAD_BYTES, outboxes.payloads.available(user));
-        Iterator<Copy> copies = Stream.concat(
-                        window.copies().stream().filter(copy -> copy.due), waiting.front().stream())
-                .filter(Copy::needsLoading)
-                .iterator();
-        while (copies.hasNext() && (next.isEmpty() || free > 0)) {
-            Copy copy = copies.next();
-            next.add(copy);
-            free -= copy.ref.loadedBytes();
-        }
-        loading = true;
-        outboxes.load(
-                next,
-                (copy, message) -> {
-                    copy.missing = message.isEmpty();
-                    if (connection != null && copy.needsLoading()) {
-                        load(copy, message.orElseThrow());
-                    }
-                },
-                () -> {
-                    loading = false;
-                    pumpAndFlush(outboxes.clock.millis());
-                });
-    }
-
-    private void load(Copy copy, Message message) {
-        copy.message = message;
-        loadedBytes += copy.ref.loadedBytes();
-        outboxes.payloads.add(user, copy.ref.loadedBytes());
-    }
-
-    private void unload(Copy copy) {
-        if (copy.message != null) {
-            copy.message = null;
-            loadedBytes -= copy.ref.loadedBytes();
-            outboxes.payloads.add(user, -copy.ref.loadedBytes());
-        }
-    }
-
-    private void drop(Copy copy, DropReason reason) {
+    /** {@linkplain #finish Finishes} a copy that the client has not received. */
+    void drop(Copy copy, DropReason reason) {
         finish(copy);
+        countDrop(copy, reason);
+    }
+
+    /** Reports that the client will not receive a copy, and leaves the state of the copy as it is. */
+    void countDrop(Copy copy, DropReason reason) {
         outboxes.dropped(copy, reason);
     }
 
-    private void finish(Copy copy) {
-        unload(copy);
-        copy.state = Copy.State.DONE;
+    /** Counts a copy for which the queue had no space, and applies {@code edge.slow-clients}. */
+    void overflowed(Copy copy) {
+        countDrop(copy, DropReason.CLIENT_QUEUE_FULL);
+        if (transmitter != null && transmitter.mayBeSlow && copy.recipient.retain() != RetainFlag.RETAINED) {
+            transmitter.mayBeSlow = false;
+            outboxes.handleSlowClient(transmitter.link);
+        }
+    }
+
+    /** Adds to the number of lost messages that the next PUBLISH reports in {@code messages-lost}. */
+    public void countLosses(int count) {
+        losses.add(count);
         markChanged();
     }
 
@@ -704,9 +332,18 @@ public final class Outbox {
         return pages;
     }
 
+    /** Returns the number of copies of QoS 1 and 2 that are queued or unacknowledged. */
+    int size() {
+        return window.size() + waiting.size();
+    }
+
     /** Returns whether no copy of QoS 1 or 2 is queued or unacknowledged. */
     public boolean isEmpty() {
-        return window.size() == 0 && waiting.size() == 0;
+        return size() == 0;
+    }
+
+    Outboxes.Backlog backlog() {
+        return new Outboxes.Backlog(window.size(), waiting.size() + qos0.size());
     }
 
     /**
@@ -714,6 +351,14 @@ public final class Outbox {
      */
     public boolean isCatchingUp() {
         return progress.catchingUp;
+    }
+
+    /**
+     * Returns whether the session subscribes to events. Such a session must process all deliveries in one order,
+     * whatever their QoS.
+     */
+    boolean detectsEvents() {
+        return events.areDetectedFor(client);
     }
 
     /**
@@ -725,38 +370,10 @@ public final class Outbox {
     public boolean isLagging() {
         Copy oldest = oldest();
         return isCatchingUp()
-                || outboxes.fanOut.events.needOwnCursor(client)
-                || lost > 0
+                || events.needOwnCursor(client)
+                || losses.count() > 0
                 || placeholders.stream().anyMatch(each -> each.toRecord().isPresent())
-                || (oldest != null && oldest.round != outboxes.round);
-    }
-
-    /**
-     * Returns whether the session subscribes to events. Such a session must process all deliveries in one order,
-     * whatever their QoS.
-     */
-    boolean detectsEvents() {
-        return outboxes.fanOut.events.areDetectedFor(client);
-    }
-
-    /**
-     * Returns whether the session's cursor is out of date since the last {@link StoredOutbox#of}, for example because
-     * copies were acknowledged or dropped, or because events occurred.
-     */
-    public boolean hasChanged() {
-        return changed || outboxes.fanOut.events.haveChanged(client);
-    }
-
-    /** Returns the lowest offset in the Kafka topic that any copy refers to, or {@link Long#MAX_VALUE} if none does. */
-    long lowestOffsetIn(String topic) {
-        return LongStream.concat(
-                        Stream.of(window.copies(), waiting.front(), waiting.back())
-                                .flatMap(Collection::stream)
-                                .filter(copy -> copy.ref.log().topic().equals(topic))
-                                .mapToLong(copy -> copy.ref.offset()),
-                        waiting.pages().stream().mapToLong(page -> page.needs().getOrDefault(topic, Long.MAX_VALUE)))
-                .min()
-                .orElse(Long.MAX_VALUE);
+                || (oldest != null && oldest.round != outboxes.round());
     }
 
     /**
@@ -772,23 +389,28 @@ public final class Outbox {
         return window.size() > 0 ? window.copies().iterator().next() : waiting.peek();
     }
 
+    /**
+     * Returns whether the session's cursor is out of date since the last {@link StoredOutbox#of}, for example because
+     * copies were acknowledged or dropped, or because events occurred.
+     */
+    public boolean hasChanged() {
+        return changed || events.haveChanged(client);
+    }
+
     void markChanged() {
         changed = true;
         outboxes.watch(this);
     }
 
-    /** Adds to the number of lost messages that the next PUBLISH reports in {@code messages-lost}. */
-    public void countLosses(int count) {
-        lost += count;
-        markChanged();
-    }
-
-    /** Returns whether the session ends with its current connection. Such a session has no stored cursor. */
-    boolean isTransient() {
-        return connection != null && storage == null;
-    }
-
-    Outboxes.Backlog backlog() {
-        return new Outboxes.Backlog(window.size(), waiting.size() + qos0.size());
+    /** Returns the lowest offset in the Kafka topic that any copy refers to, or {@link Long#MAX_VALUE} if none does. */
+    long lowestOffsetIn(String topic) {
+        return LongStream.concat(
+                        Stream.of(window.copies(), waiting.front(), waiting.back())
+                                .flatMap(Collection::stream)
+                                .filter(copy -> copy.ref.log().topic().equals(topic))
+                                .mapToLong(copy -> copy.ref.offset()),
+                        waiting.pages().stream().mapToLong(page -> page.needs().getOrDefault(topic, Long.MAX_VALUE)))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 }

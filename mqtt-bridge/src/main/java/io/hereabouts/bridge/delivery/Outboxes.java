@@ -1,7 +1,8 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.event.Events;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.edgeapi.subscription.Subscription;
@@ -12,7 +13,6 @@ import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -62,64 +61,76 @@ public final class Outboxes {
         CompletableFuture<Void> reassign(Recipient left, Message message, Consumer<Recipient> here, long now);
     }
 
-    final StackSettings.Edge limits;
-    final int maxInFlight;
-    final int maxMessages;
-    final long retentionMillis;
-    final EdgeMetrics metrics;
-    final InstantSource clock;
-    final FanOut fanOut;
-    final UserPropertyNames names;
+    /** The memory for the payloads of all outboxes. Not private, because tests read it. */
     final SharedBudget payloads;
-    final SharedBudget queues;
-    final LongestQueues longestQueues = new LongestQueues();
-    int round;
-    long inFlight;
-    long waiting;
 
+    private final SharedBudget queues;
+    private final QueueLimits limits;
+    private final PublishPackets packets;
     private final MessageLoader loader;
+    private final ClientTable sessions;
+    private final FanOut fanOut;
+    private final Events events;
+    private final EdgeMetrics metrics;
+    private final InstantSource clock;
+    private final StackSettings.SlowClients slowClients;
+    private final int maxInFlight;
     private final Map<String, Outbox> byClient = new HashMap<>();
-    final Set<String> needingCursor = new HashSet<>();
+    private final Set<String> needingCursor = new HashSet<>();
     private final List<Outbox> watched = new ArrayList<>();
-    private final List<Outbox> unflushed = new ArrayList<>();
+    private final List<PacketWriter> unflushed = new ArrayList<>();
     private final OrphanedCopies orphans;
     private final LastDrops drops = new LastDrops();
     private final DropLog log = new DropLog();
+    private int round;
+    private long inFlight;
+    private long waiting;
 
     public Outboxes(
             EdgeConfig config,
             EdgeMetrics metrics,
             InstantSource clock,
             DeliveryLog logs,
+            ClientTable sessions,
             FanOut fanOut,
             Reassigner shared) {
-        this.fanOut = fanOut;
-        this.names = config.names();
-        this.limits = config.edgeSettings();
-        this.maxInFlight = config.tuning().window();
-        this.maxMessages = limits.queueMessages().orElse(Integer.MAX_VALUE);
-        this.retentionMillis = config.topics().deliveryRetention().toMillis();
         this.metrics = metrics;
         this.clock = clock;
-        this.payloads = new SharedBudget(limits.bufferBytes());
-        this.queues = new SharedBudget(limits.bufferBytes());
+        this.sessions = sessions;
+        this.fanOut = fanOut;
+        this.events = fanOut.events();
+        this.slowClients = config.edgeSettings().slowClients();
+        this.maxInFlight = config.tuning().window();
+        this.payloads = new SharedBudget(config.edgeSettings().bufferBytes());
+        this.queues = new SharedBudget(config.edgeSettings().bufferBytes());
+        this.limits = new QueueLimits(config, queues);
+        this.packets = new PublishPackets(fanOut, config.names(), metrics);
         this.loader = new MessageLoader(logs);
-        this.orphans = new OrphanedCopies(this, shared);
+        this.orphans = new OrphanedCopies(this, shared, loader, queues, metrics);
     }
 
-    boolean discardsOldest() {
-        return limits.queueStrategy() == StackSettings.QueueStrategy.DISCARD_OLDEST;
+    /** Creates an empty outbox, which gets no copies until it is {@linkplain #add added}. */
+    Outbox newOutbox(String client, Progress progress) {
+        return new Outbox(client, progress, this, limits, new Payloads(payloads, loader), events);
     }
 
-    public FanOut fanOut() {
-        return fanOut;
+    Transmitter newTransmitter(Outbox outbox, Link link, Outbox.@Nullable Storage storage, long now) {
+        return new Transmitter(outbox, link, storage, new PacketWriter(link, outbox, this), packets, maxInFlight, now);
+    }
+
+    /** Returns the time in milliseconds since 1970. */
+    long now() {
+        return clock.millis();
     }
 
     void add(Outbox outbox) {
         byClient.put(outbox.client, outbox);
-        outbox.user = fanOut.sessions.userOf(outbox.client);
+        outbox.chargeTo(sessions.userOf(outbox.client));
+        upgradesQosChanged(outbox);
+    }
+
+    void upgradesQosChanged(Outbox outbox) {
         fanOut.setUpgradesQos(outbox.client, outbox.upgradesQos);
-        outbox.account();
     }
 
     @Nullable
@@ -143,7 +154,7 @@ public final class Outboxes {
      */
     public void sendUnstored(List<Subscription> matching, Publication publication) {
         String client = matching.get(0).client();
-        if (!fanOut.sessions.of(client).isConnected()) {
+        if (!sessions.of(client).isConnected()) {
             return;
         }
         List<Integer> identifiers = matching.stream()
@@ -158,7 +169,7 @@ public final class Outboxes {
 
     void offer(Outbox outbox, Recipient recipient, RecordRef ref, Message message, long now) {
         if (!recipient.isReproducible() && recipient.qos() > 0) {
-            needingCursor.add(outbox.client);
+            needCursor(outbox.client);
         }
         RecordRef kept = recipient.form().reportsChange() ? ref.withoutExpiry() : ref;
         // A copy that is read while catching up may lie before this edge's checkpoint, or in another edge's deliveries.
@@ -185,13 +196,13 @@ public final class Outboxes {
                 .forEach(outbox -> outbox.countLosses(1));
     }
 
-    void flushLater(Outbox outbox) {
-        unflushed.add(outbox);
+    void flushLater(PacketWriter writer) {
+        unflushed.add(writer);
     }
 
     /** Sends the packets that the outboxes have prepared, as one batch for each connection. */
     public void flush() {
-        unflushed.forEach(Outbox::flush);
+        unflushed.forEach(PacketWriter::flush);
         unflushed.clear();
     }
 
@@ -208,7 +219,7 @@ public final class Outboxes {
      * unless they detect events. Must be called once at the end of each round.
      */
     public List<String> takeActiveClients() {
-        List<String> clients = new ArrayList<>(fanOut.events.clients());
+        List<String> clients = new ArrayList<>(events.clients());
         for (Outbox outbox : watched) {
             clients.add(outbox.client);
             // An outbox that still has copies is checked again after the next round, because it becomes lagging if
@@ -225,6 +236,15 @@ public final class Outboxes {
      */
     public void nextRound() {
         round = (round + 1) & Integer.MAX_VALUE;
+    }
+
+    int round() {
+        return round;
+    }
+
+    /** Makes the next {@link #takeClientsNeedingCursor} return the client. */
+    void needCursor(String client) {
+        needingCursor.add(client);
     }
 
     /**
@@ -299,37 +319,6 @@ public final class Outboxes {
         return orphans;
     }
 
-    /**
-     * Loads the messages of the copies from Kafka. Then passes each copy with its message to {@code each}, in order,
-     * and runs {@code done}. The message is empty if Kafka no longer has it.
-     */
-    void load(List<Copy> copies, BiConsumer<Copy, Optional<Message>> each, Runnable done) {
-        var messages = loader.load(copies.stream().map(copy -> copy.ref).toList());
-        EdgeLoop.watch(CompletableFuture.allOf(messages.toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> {
-                    for (int i = 0; i < copies.size(); i++) {
-                        each.accept(copies.get(i), messages.get(i).join());
-                    }
-                    done.run();
-                }));
-    }
-
-    /**
-     * Updates the metrics for a PUBLISH that was sent. Latency is recorded only for live MQTT publications, because it
-     * has no meaning for replayed or retained ones.
-     */
-    void sent(Outbound.Publish packet, long now) {
-        Publication publication = packet.message().publication();
-        if (packet.duplicate()) {
-            return;
-        }
-        if (packet.recipient().retain() == RetainFlag.RETAINED) {
-            metrics.retainedDelivered(packet.recipient().qos());
-        } else if (!publication.getEdge().isEmpty()) {
-            metrics.latency(packet.recipient().qos(), now - publication.getEventTime());
-        }
-    }
-
     void dropped(Copy copy, DropReason reason) {
         if (reason == DropReason.OUTSIDE_GEOFENCE && copy.recipient.group() != null) {
             // The copy is passed on, because another member of the shared subscription may be inside the geofence.
@@ -372,7 +361,7 @@ public final class Outboxes {
      * and its queue remain.
      */
     void handleSlowClient(Link link) {
-        if (limits.slowClients() == StackSettings.SlowClients.DISCONNECT) {
+        if (slowClients == StackSettings.SlowClients.DISCONNECT) {
             metrics.refused("connection", "slow");
             link.disconnect(
                     ReasonCode.QUOTA_EXCEEDED, "the client's queue is full: the client receives messages too slowly");
@@ -383,6 +372,11 @@ public final class Outboxes {
     public Backlog backlog(String client) {
         Outbox outbox = byClient.get(client);
         return outbox == null ? new Backlog(0, 0) : outbox.backlog();
+    }
+
+    void addToBacklog(int moreInFlight, int moreWaiting) {
+        inFlight += moreInFlight;
+        waiting += moreWaiting;
     }
 
     /** Returns the number of unacknowledged copies of all clients together. */

@@ -46,6 +46,8 @@ public final class Placeholder {
 
     private final Outboxes outboxes;
     private final Outbox outbox;
+    private final CopyQueue waiting;
+    private final Payloads payloads;
     private final Sender sender;
     private @Nullable Runnable task;
     private long chargedBytes;
@@ -54,7 +56,11 @@ public final class Placeholder {
     private Placeholder(Outboxes outboxes, Outbox outbox, Sender sender) {
         this.outboxes = outboxes;
         this.outbox = outbox;
+        this.waiting = outbox.waiting;
+        this.payloads = outbox.payloads;
         this.sender = sender;
+        this.waitingIndex = waiting.headIndex + waiting.size();
+        this.qos0Index = outbox.qos0.headIndex + outbox.qos0.size();
     }
 
     /** Appends a placeholder to the client's queues. Returns null if the client has no session. */
@@ -64,7 +70,7 @@ public final class Placeholder {
             return null;
         }
         var placeholder = new Placeholder(outboxes, outbox, sender);
-        outbox.append(placeholder);
+        outbox.placeholders.add(placeholder);
         return placeholder;
     }
 
@@ -83,7 +89,7 @@ public final class Placeholder {
     public static Placeholder restore(Outboxes outboxes, String client, StoredPlaceholder stored, Sender sender) {
         Placeholder placeholder = Objects.requireNonNull(append(outboxes, client, sender));
         placeholder.waitingIndex =
-                Math.min(placeholder.waitingIndex, placeholder.outbox.waiting.headIndex + stored.getAhead());
+                Math.min(placeholder.waitingIndex, placeholder.waiting.headIndex + stored.getAhead());
         placeholder.charge(OVERHEAD_BYTES * stored.getUnsent().size());
         return placeholder;
     }
@@ -93,7 +99,7 @@ public final class Placeholder {
         List<UnsentRetained> unsent = sender.unsent();
         return unsent.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new StoredPlaceholder(Math.max(0, waitingIndex - outbox.waiting.headIndex), unsent));
+                : Optional.of(new StoredPlaceholder(Math.max(0, waitingIndex - waiting.headIndex), unsent));
     }
 
     /** Frees the sender's lists of messages and the memory that is reserved for them. The client must be offline. */
@@ -116,7 +122,7 @@ public final class Placeholder {
         long bytes = OVERHEAD_BYTES + MESSAGE_BYTES * messages;
         boolean isFirstAndShort =
                 outbox.placeholders.size() == 1 && chargedBytes == 0 && messages <= CopyQueue.PAGE_SIZE;
-        if (!isFirstAndShort && bytes > outboxes.payloads.available(outbox.user)) {
+        if (!isFirstAndShort && bytes > payloads.available()) {
             for (int i = 0; i < messages; i++) {
                 outboxes.dropped(outbox.client, qos, DropReason.CLIENT_QUEUE_FULL);
             }
@@ -127,7 +133,7 @@ public final class Placeholder {
     }
 
     private void charge(long bytes) {
-        outboxes.payloads.add(outbox.user, bytes);
+        payloads.charge(bytes);
         chargedBytes += bytes;
     }
 
@@ -137,7 +143,7 @@ public final class Placeholder {
      */
     public void whenAtHead(Runnable next) {
         task = next;
-        outbox.pumpAndFlush(outboxes.clock.millis());
+        outbox.resume();
     }
 
     void reachedHead() {
@@ -150,7 +156,7 @@ public final class Placeholder {
 
     /** Returns how many bytes of messages the caller should collect for the next {@link #insert}; at least 1. */
     public long batchBytes() {
-        return Math.max(1, Math.min(MAX_BATCH_BYTES, outboxes.payloads.available(outbox.user)));
+        return Math.max(1, Math.min(MAX_BATCH_BYTES, payloads.available()));
     }
 
     /**
@@ -159,7 +165,11 @@ public final class Placeholder {
      */
     public void insert(List<Insertion> batch) {
         if (open) {
-            outbox.insertBefore(this, batch);
+            // The placeholder is moved to the head of both queues. A full queue may have dropped copies behind the
+            // placeholder, and the index of its head is then beyond the placeholder's index.
+            waitingIndex = waiting.headIndex;
+            qos0Index = outbox.qos0.headIndex;
+            outbox.insertAtHead(batch);
         }
     }
 
@@ -167,7 +177,7 @@ public final class Placeholder {
     public void close() {
         release();
         outbox.markChanged();
-        outbox.pumpAndFlush(outboxes.clock.millis());
+        outbox.resume();
     }
 
     void release() {

@@ -58,7 +58,7 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                         pages.size(),
                         ByteBuffer.wrap(back.framed()),
                         needs,
-                        outbox.lost,
+                        outbox.losses.count(),
                         outbox.upgradesQos,
                         outbox.placeholders.stream()
                                 .flatMap(each -> each.toRecord().stream())
@@ -104,7 +104,7 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                 0,
                 ByteBuffer.wrap(Page.of(List.of()).framed()),
                 Map.of(),
-                outbox.lost,
+                outbox.losses.count(),
                 outbox.upgradesQos,
                 List.of());
     }
@@ -127,14 +127,14 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
         Watermarks seen = Watermarks.of(queue.getWatermarks());
         if (!queue.getLagging() && acknowledged != null && acknowledged.offset() > queue.getOffset()) {
             Progress progress = new Progress(edge, acknowledged.offset(), seen.merged(acknowledged.watermarks()));
-            Outbox empty = new Outbox(client, progress, all);
+            Outbox empty = all.newOutbox(client, progress);
             empty.waiting.restore(List.of(), queue.getFirstPage() + queue.getPages(), List.of(), List.of());
             empty.upgradesQos = queue.getUpgradesQos();
             return empty;
         }
-        Outbox outbox = new Outbox(client, new Progress(edge, queue.getOffset(), seen), all);
+        Outbox outbox = all.newOutbox(client, new Progress(edge, queue.getOffset(), seen));
         outbox.upgradesQos = queue.getUpgradesQos();
-        outbox.lost = queue.getLost();
+        outbox.losses.add(queue.getLost());
         outbox.storedPlaceholders = queue.getPlaceholders();
         List<Copy> front = Page.decode(client, queue.getFront());
         int inFlight = Math.min(front.size(), queue.getPacketIds().size());

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.diagnostics;
 
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.DeviceMessage;
 import io.hereabouts.bridge.devices.Devices;
@@ -52,6 +53,7 @@ public final class ClientReports {
     private final ClientDirectory sessions;
     private final Subscriptions subscriptions;
     private final Outboxes outboxes;
+    private final FanOut fanOut;
     private final EntityPoints points;
     private final AccessChecks access;
 
@@ -60,6 +62,7 @@ public final class ClientReports {
             ClientDirectory sessions,
             Subscriptions subscriptions,
             Outboxes outboxes,
+            FanOut fanOut,
             Devices devices,
             EntityPoints points,
             AccessChecks access) {
@@ -70,6 +73,7 @@ public final class ClientReports {
         this.sessions = sessions;
         this.subscriptions = subscriptions;
         this.outboxes = outboxes;
+        this.fanOut = fanOut;
     }
 
     /**
@@ -207,7 +211,7 @@ public final class ClientReports {
     private List<SubscriptionChecks> check(String client, Probe probe, Disclosure disclosure) {
         List<SubscriptionChecks> results = new ArrayList<>();
         SubscriptionTable table = subscriptions.table();
-        EdgeChecks checks = new EdgeChecks(probe, table, outboxes.fanOut(), disclosure);
+        EdgeChecks checks = new EdgeChecks(probe, table, fanOut, disclosure);
         for (Served served : served(client)) {
             Subscription each = served.subscription();
             if (!each.isRouted()

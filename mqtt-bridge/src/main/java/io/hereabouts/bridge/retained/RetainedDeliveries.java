@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
@@ -83,6 +84,7 @@ final class RetainedDeliveries {
     private final SubscriptionTable subscriptions;
     private final RetainedTable table;
     private final Outboxes outboxes;
+    private final FanOut fanOut;
     private final Executor loop;
     private final RetainedSenders senders;
     private final InstantSource clock;
@@ -108,16 +110,18 @@ final class RetainedDeliveries {
             SubscriptionTable subscriptions,
             RetainedTable table,
             Outboxes outboxes,
+            FanOut fanOut,
             Executor loop,
             InstantSource clock,
             Consumer<RetainedLookup> reader) {
         this.subscriptions = subscriptions;
         this.table = table;
         this.outboxes = outboxes;
+        this.fanOut = fanOut;
         this.loop = loop;
         this.clock = clock;
         this.reader = reader;
-        this.senders = new RetainedSenders(subscriptions, outboxes, loop, this::searchAgain);
+        this.senders = new RetainedSenders(subscriptions, outboxes, fanOut, loop, this::searchAgain);
     }
 
     /** Finds the retained messages for the subscriptions of one SUBSCRIBE; see {@link RetainedSource#lookUp}. */
@@ -270,8 +274,7 @@ final class RetainedDeliveries {
         }
         Message message = retained.message();
         for (Subscription subscription : to) {
-            outboxes.fanOut()
-                    .retained(subscription, message)
+            fanOut.retained(subscription, message)
                     .ifPresent(recipient -> outboxes.offer(recipient, retained.ref(), message, now));
         }
     }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryInterceptor;
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Routed;
@@ -60,14 +61,16 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
             Supplier<Generations> generations,
             Interests interests,
             SubscriptionTable subscriptions,
-            Outboxes outboxes) {
+            Outboxes outboxes,
+            FanOut fanOut) {
         RetainedTable table = new RetainedTable(maxBytes(config));
         this.config = config;
         this.admin = admin;
         this.generations = generations;
         this.writer = new RetainedWriter(publications, config.topics().retained(), table, loop.clock());
         this.reader = RetainedReader.load(lifecycle, config, loop, metrics, admin, table, writer, generations);
-        this.deliveries = new RetainedDeliveries(subscriptions, table, outboxes, loop, loop.clock(), reader::submit);
+        this.deliveries =
+                new RetainedDeliveries(subscriptions, table, outboxes, fanOut, loop, loop.clock(), reader::submit);
         loop.every(EdgeLoop.SWEEP, deliveries::sweep);
         loop.every(EdgeLoop.SWEEP, () -> reader.follow(interests.neighborhoods()));
         metrics.gauge("hereabouts.edge.retained", table::size);

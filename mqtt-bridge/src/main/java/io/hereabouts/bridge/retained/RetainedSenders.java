@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Placeholder;
@@ -46,12 +47,15 @@ public final class RetainedSenders {
 
     private final SubscriptionTable subscriptions;
     private final Outboxes outboxes;
+    private final FanOut fanOut;
     private final Executor loop;
     private final Search search;
 
-    public RetainedSenders(SubscriptionTable subscriptions, Outboxes outboxes, Executor loop, Search search) {
+    public RetainedSenders(
+            SubscriptionTable subscriptions, Outboxes outboxes, FanOut fanOut, Executor loop, Search search) {
         this.subscriptions = subscriptions;
         this.outboxes = outboxes;
+        this.fanOut = fanOut;
         this.loop = loop;
         this.search = search;
     }
@@ -239,8 +243,7 @@ public final class RetainedSenders {
                     geofenceCharacters += retained.geofenceCharacters();
                     Message message = retained.message();
                     // A message that is newer than the snapshot is already in the session's queue, except at QoS 0.
-                    outboxes.fanOut()
-                            .retained(current, message)
+                    fanOut.retained(current, message)
                             .filter(recipient -> recipient.qos() == 0 || snapshot.covers(retained))
                             .ifPresent(recipient ->
                                     batch.add(new Placeholder.Insertion(recipient, retained.ref(), message)));

@@ -46,7 +46,9 @@ class DeliveryDispatcherTest {
             subscriptions,
             edge.activations,
             edge.interests.routers(),
+            edge.fanOut(),
             edge.outboxes(),
+            edge.metrics,
             edge.log,
             List.of((routed, handles, isLive, now) -> {
                 live.add(isLive);
@@ -103,7 +105,7 @@ class DeliveryDispatcherTest {
         seen.advance(edge.log
                 .append(OLD, 12, ScriptedLog.publication("12", 1, 0), 1L)
                 .delivery());
-        Outbox moved = new Outbox("moved", new Progress(OLD, 1, seen), edge.outboxes());
+        Outbox moved = edge.outboxes().newOutbox("moved", new Progress(OLD, 1, seen));
         resume(moved);
         RecordingLink link = connect(moved, 0);
         activate(1);
@@ -155,7 +157,7 @@ class DeliveryDispatcherTest {
     @Test
     void shouldKeepTheDeliveriesAtWhichAMovedSessionWillGoOn() {
         receive(10, 11);
-        Outbox moved = new Outbox("moved", new Progress(OLD, 0, new Watermarks()), edge.outboxes());
+        Outbox moved = edge.outboxes().newOutbox("moved", new Progress(OLD, 0, new Watermarks()));
         resume(moved);
         receive(12, 13);
 
@@ -168,8 +170,7 @@ class DeliveryDispatcherTest {
     @ValueSource(booleans = {false, true})
     void shouldQueueQos0ForARestoredSessionThatAskedForAnUpgrade(boolean hasMoved) throws Exception {
         EdgeId from = hasMoved ? OLD : EDGE;
-        Outbox before =
-                new Outbox("moved", new Progress(from, 0, null), new OutboxFixture(config -> config).outboxes());
+        Outbox before = new OutboxFixture(config -> config).outboxes().newOutbox("moved", new Progress(from, 0, null));
         RecordingLink link = new RecordingLink(10);
         link.upgradesQos = true;
         before.connected(link, null, 0);
@@ -231,7 +232,7 @@ class DeliveryDispatcherTest {
                             new Subscription.Options(1, false, false, 0, null)),
                     0);
             activate(i + 1L);
-            moved.add(new Outbox("c" + i, new Progress(OLD, i % 7, new Watermarks()), edge.outboxes()));
+            moved.add(edge.outboxes().newOutbox("c" + i, new Progress(OLD, i % 7, new Watermarks())));
             resume(moved.get(i));
             dispatcher.catchUp();
             edge.log.answerWaiting();
@@ -244,7 +245,7 @@ class DeliveryDispatcherTest {
     }
 
     private Outbox caughtUp(String client) {
-        Outbox outbox = new Outbox(client, new Progress(EDGE, 0, new Watermarks()), edge.outboxes());
+        Outbox outbox = edge.outboxes().newOutbox(client, new Progress(EDGE, 0, new Watermarks()));
         outbox.progress.catchingUp = false;
         edge.outboxes().add(outbox);
         return outbox;
@@ -275,7 +276,7 @@ class DeliveryDispatcherTest {
     private RecordingLink moveHere(Subscription... restored) {
         receive(1, 2);
         List.of(restored).forEach(subscription -> subscriptions.restore(subscription, 0));
-        Outbox moved = new Outbox("moved", new Progress(OLD, 0, new Watermarks()), edge.outboxes());
+        Outbox moved = edge.outboxes().newOutbox("moved", new Progress(OLD, 0, new Watermarks()));
         resume(moved);
         RecordingLink link = new RecordingLink(100);
         moved.connected(link, null, 0);

@@ -43,6 +43,9 @@ public final class OutboxFixture {
     final Interests interests = new Interests(EDGE, new RequestLog(), List.of(1), 1_000, 0);
     final Subscriptions subscriptions = new Subscriptions(interests, sessions);
     final Activations activations = new Activations(interests, subscriptions, sessions);
+    final EdgeMetrics metrics = new EdgeMetrics(EDGE, meters);
+    private final FanOut fanOut =
+            new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas(), UserPropertyNames.DEFAULT);
     private final Outboxes outboxes;
 
     /** Creates the fixture. The function {@code limits} can change the edge's default configuration. */
@@ -50,11 +53,8 @@ public final class OutboxFixture {
         EdgeConfig config = limits.apply(
                         EdgeConfig.builder(EDGE, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1)))
                 .build();
-        EdgeMetrics metrics = new EdgeMetrics(EdgeId.of("e"), meters);
-        FanOut fanOut =
-                new FanOut(subscriptions.table(), sessions, metrics, new CpuQuotas(), UserPropertyNames.DEFAULT);
         outboxes = new Outboxes(
-                config, metrics, () -> Instant.ofEpochMilli(now), log, fanOut, (left, message, here, at) -> {
+                config, metrics, () -> Instant.ofEpochMilli(now), log, sessions, fanOut, (left, message, here, at) -> {
                     reassigned.add(message.publication().getPublicationId());
                     return CompletableFuture.completedFuture(null);
                 });
@@ -62,6 +62,10 @@ public final class OutboxFixture {
 
     public SubscriptionTable table() {
         return subscriptions.table();
+    }
+
+    public FanOut fanOut() {
+        return fanOut;
     }
 
     public Outboxes outboxes() {
@@ -123,7 +127,7 @@ public final class OutboxFixture {
     }
 
     Outbox open(String client) {
-        Outbox outbox = new Outbox(client, new Progress(EDGE, 0, null), outboxes);
+        Outbox outbox = outboxes.newOutbox(client, new Progress(EDGE, 0, null));
         outboxes.add(outbox);
         return outbox;
     }

@@ -377,7 +377,7 @@ class OutboxTest {
         assertThat(medium.backlog().waiting()).isEqualTo(300);
         assertThat(late.backlog().waiting()).isEqualTo(1_000);
         assertThat(outbox.backlog().waiting()).isBetween(1_000, before - 1);
-        assertThat(outbox.lost).isEqualTo(51_000L - outbox.backlog().waiting());
+        assertThat(outbox.losses.count()).isEqualTo(51_000L - outbox.backlog().waiting());
     }
 
     @Test

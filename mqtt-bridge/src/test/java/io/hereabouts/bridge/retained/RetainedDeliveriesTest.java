@@ -57,8 +57,8 @@ class RetainedDeliveriesTest {
     private final RecordingLink link = edge.connect("s", "t", "never", "elsewhere", "later", "gone", "publisher");
     private final Queue<Runnable> loop = new ArrayDeque<>();
     private List<Retained> snapshot = List.of();
-    private final RetainedDeliveries deliveries =
-            new RetainedDeliveries(subscriptions, table, edge.outboxes(), loop::add, () -> Instant.EPOCH, this::answer);
+    private final RetainedDeliveries deliveries = new RetainedDeliveries(
+            subscriptions, table, edge.outboxes(), edge.fanOut(), loop::add, () -> Instant.EPOCH, this::answer);
     private final Retained retained = kept("a", "e", 10);
 
     @BeforeEach

@@ -110,18 +110,16 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
                 WithoutRerouting.of(peers, subscriptions, interests.groups(), table, this, metrics);
         long end = kafka.log(id.value()).records.size();
         LogPosition start = checkpoint().orElseGet(() -> new LogPosition(id, end, new Watermarks()));
+        var fanOut = new FanOut(subscriptions.table(), table, metrics, new CpuQuotas(), UserPropertyNames.DEFAULT);
+        var outboxes = new Outboxes(config, metrics, kafka, this, table, fanOut, shared);
         dispatcher = new DeliveryDispatcher(
                 table,
                 subscriptions,
                 activations,
                 interests.routers(),
-                new Outboxes(
-                        config,
-                        metrics,
-                        kafka,
-                        this,
-                        new FanOut(subscriptions.table(), table, metrics, new CpuQuotas(), UserPropertyNames.DEFAULT),
-                        shared),
+                fanOut,
+                outboxes,
+                metrics,
                 this,
                 List.of(),
                 new DeliveryDispatcher.Start(start, end));
