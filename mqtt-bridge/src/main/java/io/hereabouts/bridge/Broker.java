@@ -10,6 +10,7 @@ import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.diagnostics.AccessChecks;
 import io.hereabouts.bridge.diagnostics.ClientReports;
+import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.PublicationLookup;
@@ -108,13 +109,15 @@ public final class Broker {
                 table,
                 subscriptions,
                 dispatcher,
+                outboxes,
+                fanOut.events(),
                 shared,
                 wills,
                 lookup,
                 List.of(activations, retained, authorizer, statuses, named));
         this.sessions = new SessionService(lifecycle, fencing, loop, store, sessionHandling);
         health.checkReadiness(sessions::notReady);
-        registerGauges(sessions.directory(), dispatcher);
+        registerGauges(sessions.directory(), outboxes, fanOut.events());
         this.subscribing = new SubscriptionService(
                 config,
                 loop,
@@ -138,14 +141,13 @@ public final class Broker {
                 new AccessChecks(security, table));
     }
 
-    private void registerGauges(ClientDirectory directory, DeliveryDispatcher dispatcher) {
-        Outboxes outboxes = dispatcher.outboxes();
+    private void registerGauges(ClientDirectory directory, Outboxes outboxes, Events events) {
         metrics.gauge("hereabouts.edge.sessions", directory::sessions);
         metrics.gauge("hereabouts.edge.connections", directory::connections);
         metrics.sampledGauge(loop, "hereabouts.edge.in.flight", outboxes::inFlight);
         metrics.sampledGauge(loop, "hereabouts.edge.queued", outboxes::waiting);
         metrics.sampledGauge(loop, "hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
-        metrics.sampledGauge(loop, "hereabouts.edge.tracks.bytes", dispatcher.events()::bytes);
+        metrics.sampledGauge(loop, "hereabouts.edge.tracks.bytes", events::bytes);
     }
 
     public SessionService sessions() {

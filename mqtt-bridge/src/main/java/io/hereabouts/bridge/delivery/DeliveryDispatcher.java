@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
-import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Activations;
@@ -72,14 +71,6 @@ public final class DeliveryDispatcher {
     /** Returns the position before which all deliveries have been dispatched. Thread-safe. */
     public LogPosition position() {
         return position;
-    }
-
-    public Outboxes outboxes() {
-        return outboxes;
-    }
-
-    public Events events() {
-        return fanOut.events();
     }
 
     /** Returns the offset of the next delivery that the outbox's session has yet to process. */

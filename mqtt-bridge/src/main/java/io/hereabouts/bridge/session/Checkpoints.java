@@ -3,6 +3,7 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
@@ -21,6 +22,7 @@ final class Checkpoints {
     private final Peers peers;
     private final RunId run;
     private final DeliveryDispatcher deliveries;
+    private final Outboxes outboxes;
     private final SharedSubscriptions shared;
 
     /** The position at which the current round began. */
@@ -35,10 +37,11 @@ final class Checkpoints {
     private long commit;
     private long neededBefore;
 
-    Checkpoints(Peers peers, RunId run, DeliveryDispatcher deliveries, SharedSubscriptions shared) {
+    Checkpoints(Peers peers, RunId run, DeliveryDispatcher deliveries, Outboxes outboxes, SharedSubscriptions shared) {
         this.peers = peers;
         this.run = run;
         this.deliveries = deliveries;
+        this.outboxes = outboxes;
         this.shared = shared;
         this.read = deliveries.position();
         this.roundBegin = read;
@@ -49,7 +52,7 @@ final class Checkpoints {
 
     void beginRound() {
         roundBegin = deliveries.position();
-        deliveries.outboxes().nextRound();
+        outboxes.nextRound();
     }
 
     /** Returns the offset of the deliveries at which the current round began. */

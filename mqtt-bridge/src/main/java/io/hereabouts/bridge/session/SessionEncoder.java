@@ -39,6 +39,7 @@ final class SessionEncoder {
     private final ClientTable sessions;
     private final Subscriptions subscriptions;
     private final DeliveryDispatcher deliveries;
+    private final Events events;
     private final Wills wills;
     private final StoredSessions registry;
 
@@ -46,11 +47,13 @@ final class SessionEncoder {
             ClientTable sessions,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
+            Events events,
             Wills wills,
             StoredSessions registry) {
         this.sessions = sessions;
         this.subscriptions = subscriptions;
         this.deliveries = deliveries;
+        this.events = events;
         this.wills = wills;
         this.registry = registry;
     }
@@ -115,17 +118,17 @@ final class SessionEncoder {
                     .ifPresent(admission -> parts.put(SessionKey.ADMISSION, admission));
         }
         StoredQueue queue = null;
-        StoredEvents events = null;
+        StoredEvents storedEvents = null;
         List<String> unsubscribed =
                 session == null ? List.copyOf(written.subscriptions.keySet()) : encodeSubscriptions(own, out);
         if (session != null && hasQueue) {
             StoredOutbox outbox = deliveries.encode(session.outbox, lagging);
             outbox.pages().forEach((number, page) -> parts.put(SessionKey.PAGE_PREFIX + number, page));
             queue = outbox.queue();
-            Events.Stored state = deliveries.events().encode(own.client).orElse(null);
+            Events.Stored state = events.encode(own.client).orElse(null);
             if (state != null) {
                 state.pages().forEach((number, page) -> parts.put(SessionKey.TRACKS_PREFIX + number, page));
-                events = state.cursor();
+                storedEvents = state.cursor();
             }
             Cursor current = session.outbox.isEmpty() ? Cursor.EMPTY_QUEUE : Cursor.CURRENT_QUEUE;
             written.cursor = lagging ? Cursor.LAGGING_QUEUE : current;
@@ -136,7 +139,9 @@ final class SessionEncoder {
         if (hasCursor || hadCursor) {
             out.add(new SessionLog.Entry(
                     own.key(SessionKey.CURSOR),
-                    hasCursor ? Framing.encode(cursor(own, session, queue, events, subscriptions.table())) : null));
+                    hasCursor
+                            ? Framing.encode(cursor(own, session, queue, storedEvents, subscriptions.table()))
+                            : null));
         }
         for (String part : unsubscribed) {
             if (written.subscriptions.remove(part) != null) {

@@ -66,6 +66,7 @@ final class SessionLifecycle {
     private final ClientTable table;
     private final Subscriptions subscriptions;
     private final DeliveryDispatcher deliveries;
+    private final Events events;
     private final List<SessionListener> listeners;
     private final Wills wills;
     private final PublicationLookup lookup;
@@ -85,6 +86,7 @@ final class SessionLifecycle {
             ClientTable table,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
+            Events events,
             List<SessionListener> listeners,
             Wills wills,
             PublicationLookup lookup,
@@ -96,6 +98,7 @@ final class SessionLifecycle {
         this.table = table;
         this.subscriptions = subscriptions;
         this.deliveries = deliveries;
+        this.events = events;
         this.listeners = listeners;
         this.wills = wills;
         this.lookup = lookup;
@@ -161,7 +164,7 @@ final class SessionLifecycle {
             expiries.put(own, session.expiresAt());
             own.apply(Transition.RESTORE);
             restoreSubscriptions(stored, now);
-            Optional.ofNullable(cursor.getEvents()).ifPresent(events -> restoreEvents(stored, events));
+            Optional.ofNullable(cursor.getEvents()).ifPresent(state -> restoreEvents(stored, state));
             deliveries.resume(outbox);
             listeners.forEach(listener -> listener.restored(own.client));
         } else {
@@ -208,15 +211,12 @@ final class SessionLifecycle {
         }
     }
 
-    private void restoreEvents(StoredClaim stored, StoredEvents events) {
+    private void restoreEvents(StoredClaim stored, StoredEvents state) {
         try {
-            deliveries
-                    .events()
-                    .restore(
-                            stored.client(),
-                            new Events.Stored(
-                                    events,
-                                    stored.pages(SessionKey.TRACKS_PREFIX, events.getFirstPage(), events.getPages())));
+            events.restore(
+                    stored.client(),
+                    new Events.Stored(
+                            state, stored.pages(SessionKey.TRACKS_PREFIX, state.getFirstPage(), state.getPages())));
         } catch (UndecodableException e) {
             LOG.warn(
                     "Cannot read the event state of client {}; enter events may be repeated: {}",

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.StoredOutbox;
+import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
@@ -55,18 +56,21 @@ public final class SessionTransfer {
     private final SessionWriter writer;
     private final SubscriptionTable table;
     private final DeliveryDispatcher deliveries;
+    private final Events events;
 
     SessionTransfer(
             StoredSessions registry,
             OwnClaims claims,
             SessionWriter writer,
             SubscriptionTable table,
-            DeliveryDispatcher deliveries) {
+            DeliveryDispatcher deliveries,
+            Events events) {
         this.registry = registry;
         this.claims = claims;
         this.writer = writer;
         this.table = table;
         this.deliveries = deliveries;
+        this.events = events;
     }
 
     public void addListener(Listener listener) {
@@ -100,7 +104,7 @@ public final class SessionTransfer {
             return Optional.empty();
         }
         StoredQueue queue = StoredOutbox.toResume(session.outbox, deliveries.position());
-        deliveries.events().retain(client, queue.getOffset(), deliveries.offsetOf(session.outbox));
+        events.retain(client, queue.getOffset(), deliveries.offsetOf(session.outbox));
         return Optional.of(new Snapshot(
                 own.claim.getUser(), SessionEncoder.cursor(own, session, queue, null, table), table.ofClient(client)));
     }
@@ -112,7 +116,7 @@ public final class SessionTransfer {
     public SessionCursor withEvents(String client, Snapshot session) {
         long from = session.cursor().getQueue().getOffset();
         return SessionCursor.newBuilder(session.cursor())
-                .setEvents(deliveries.events().export(client, from).orElse(null))
+                .setEvents(events.export(client, from).orElse(null))
                 .build();
     }
 

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.Outbox;
+import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
@@ -54,6 +55,7 @@ final class SessionWriter {
     private final OwnClaims claims;
     private final SessionEncoder encoder;
     private final DeliveryDispatcher deliveries;
+    private final Outboxes outboxes;
     private final Checkpoints checkpoints;
     private final OrphanedPages orphans;
     private final HeldInterests held;
@@ -81,6 +83,7 @@ final class SessionWriter {
             OwnClaims claims,
             SessionEncoder encoder,
             DeliveryDispatcher deliveries,
+            Outboxes outboxes,
             Checkpoints checkpoints,
             OrphanedPages orphans,
             HeldInterests held) {
@@ -90,6 +93,7 @@ final class SessionWriter {
         this.claims = claims;
         this.encoder = encoder;
         this.deliveries = deliveries;
+        this.outboxes = outboxes;
         this.checkpoints = checkpoints;
         this.orphans = orphans;
         this.held = held;
@@ -211,7 +215,7 @@ final class SessionWriter {
             if (done.stopped != null) {
                 done.stopped.complete(null);
             }
-            deliveries.outboxes().flush();
+            outboxes.flush();
             if (roundOver || !dirty.isEmpty() || !entries.isEmpty() || !waiters.isEmpty() || stopping != null) {
                 schedule();
             }
@@ -240,7 +244,7 @@ final class SessionWriter {
         if (endsRound) {
             selectForRound();
         }
-        for (String client : deliveries.outboxes().takeClientsNeedingCursor()) {
+        for (String client : outboxes.takeClientsNeedingCursor()) {
             OwnClaim own = claims.get(client);
             if (own != null && own.written.cursor.hasQueue() && own.session != null && !own.session.outbox.isEmpty()) {
                 dirty.add(own);
@@ -274,7 +278,7 @@ final class SessionWriter {
     }
 
     private void selectForRound() {
-        for (String client : deliveries.outboxes().takeActiveClients()) {
+        for (String client : outboxes.takeActiveClients()) {
             OwnClaim own = claims.get(client);
             if (own != null && own.session != null && isOutdated(own.written, own.session.outbox)) {
                 dirty.add(own);

@@ -2,6 +2,8 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
+import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -50,6 +52,8 @@ public final class Sessions {
             ClientTable table,
             Subscriptions subscriptions,
             DeliveryDispatcher deliveries,
+            Outboxes outboxes,
+            Events events,
             SharedSubscriptions shared,
             Wills.Publisher willPublisher,
             PublicationLookup lookup,
@@ -60,19 +64,29 @@ public final class Sessions {
         this.claims = new OwnClaims(peers, store.run(), clock);
         this.wills = new Wills(willPublisher, metrics);
         var held = new HeldInterests(peers, clock, subscriptions);
-        var orphans = new OrphanedPages(
-                peers.self(), store.run(), deliveries.outboxes().orphans());
-        var checkpoints = new Checkpoints(peers, store.run(), deliveries, shared);
-        var encoder = new SessionEncoder(table, subscriptions, deliveries, wills, registry);
+        var orphans = new OrphanedPages(peers.self(), store.run(), outboxes.orphans());
+        var checkpoints = new Checkpoints(peers, store.run(), deliveries, outboxes, shared);
+        var encoder = new SessionEncoder(table, subscriptions, deliveries, events, wills, registry);
         this.writer = new SessionWriter(
-                loop, clock, store.openWriter(), claims, encoder, deliveries, checkpoints, orphans, held);
+                loop, clock, store.openWriter(), claims, encoder, deliveries, outboxes, checkpoints, orphans, held);
         var lifecycle = new SessionLifecycle(
-                peers, loop, clock, metrics, table, subscriptions, deliveries, listeners, wills, lookup, writer);
+                peers,
+                loop,
+                clock,
+                metrics,
+                table,
+                subscriptions,
+                deliveries,
+                events,
+                listeners,
+                wills,
+                lookup,
+                writer);
         var handOver = new HandOver(peers, clock, metrics, claims, lifecycle, wills, held, writer);
         Duration timeout = config.edgeSettings().publishTimeout();
         var connects = new Connects(
                 claims, handOver, lifecycle, wills, writer, registry, subscriptions, clock, timeout, store::isDown);
-        this.transfer = new SessionTransfer(registry, claims, writer, subscriptions.table(), deliveries);
+        this.transfer = new SessionTransfer(registry, claims, writer, subscriptions.table(), deliveries, events);
         this.coordinator =
                 new SessionCoordinator(claims, lifecycle, handOver, connects, transfer, orphans, table, metrics);
         var adoption = new Adoption(peers, clock, config.tuning().adoptAfter());

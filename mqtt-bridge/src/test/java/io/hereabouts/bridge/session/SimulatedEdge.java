@@ -135,6 +135,8 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
                 table,
                 subscriptions,
                 dispatcher,
+                outboxes,
+                fanOut.events(),
                 shared,
                 this::publish,
                 lookup,
