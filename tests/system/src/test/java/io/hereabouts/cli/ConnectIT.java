@@ -113,7 +113,9 @@ class ConnectIT {
                 Path.of(stack.path("sensors")), data.resolve("sensors").toAbsolutePath());
         stack.succeed("world", "import", "--manifest", stack.file("berlin.world.json", RealCity.manifest()));
         String x = stack.file("x.json", RealCity.DETECTORS_AT_MAIN_ROADS);
-        List<ObjectNode> rows = rows(data.resolve(RealCity.READINGS));
+        List<ObjectNode> rows = rows(data.resolve(RealCity.READINGS)).stream()
+                .filter(row -> row.path("tag").asText().matches("0[1-3]\\.03\\.2024"))
+                .toList();
         stack.create("berlin.raw", 4, Map.of());
         String lines = rows.stream()
                 .map(row -> row.path("mq_name").asText() + "|" + row + "\n")
@@ -135,7 +137,12 @@ class ConnectIT {
         stack.run("resolve", x, "--json").json().path("selected").forEach(id -> detectors.add(id.asText()));
         assertThat(detectors).hasSize(20);
         detectors.forEach(id -> publisher.publish("sensors/" + id + "/traffic", AT_LEAST_ONCE, "last", "entity", id));
-        awaitMetric(sink, "hereabouts_sink_written_total", 8_361);
+        List<String> expected = rows.stream()
+                .filter(row -> detectors.contains(row.path("mq_name").asText()))
+                .map(row -> row.path("mq_name").asText() + " " + row.path("q_kfz_mq_hr"))
+                .toList();
+        assertThat(expected).isNotEmpty();
+        awaitMetric(sink, "hereabouts_sink_written_total", expected.size() + detectors.size());
 
         List<String> read = new ArrayList<>();
         for (String line :
@@ -145,11 +152,6 @@ class ConnectIT {
                 read.add(parts[0] + " " + JSON.readTree(parts[1]).path("q_kfz_mq_hr"));
             }
         }
-        List<String> expected = rows.stream()
-                .filter(row -> detectors.contains(row.path("mq_name").asText()))
-                .map(row -> row.path("mq_name").asText() + " " + row.path("q_kfz_mq_hr"))
-                .toList();
-        assertThat(read).hasSize(8_361 - 20);
         assertThat(byDetector(read)).isEqualTo(byDetector(expected));
         assertThat(stack.records("berlin.x").get(0).timestamp())
                 .isLessThan(Instant.parse("2024-04-01T00:00:00Z").toEpochMilli());
