@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Callback;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,25 +21,20 @@ final class DeadLetterWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
 
-    private final Producer<byte[], byte[]> producer;
+    private final RecordSender producer;
     private final String topic;
     private final MeterRegistry metrics;
     private final String counter;
     private final Set<String> logged = new HashSet<>();
 
     /**
-     * Creates a writer that uses the caller's producer.
+     * Creates a writer, and registers its metric.
      *
      * @param counter the name of the metric that counts the dead letters
      * @param reasons the reasons for which the metric is registered at once, so that it reports 0 before the first
      *     failure
      */
-    DeadLetterWriter(
-            Producer<byte[], byte[]> producer,
-            String topic,
-            MeterRegistry metrics,
-            String counter,
-            List<String> reasons) {
+    DeadLetterWriter(RecordSender producer, String topic, MeterRegistry metrics, String counter, List<String> reasons) {
         this.producer = producer;
         this.topic = topic;
         this.metrics = metrics;

@@ -10,7 +10,6 @@ import io.hereabouts.schemas.record.SchemaIds;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,20 +19,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Writes the messages of an MQTT subscription to a user's Kafka topic. The messages arrive through a
- * {@link SinkSession}, and each is acknowledged to the edge only after Kafka has acknowledged its record.
+ * {@link SinkSession}, and a {@link SinkWriter} writes and acknowledges them.
  *
  * <p>The producer retries without a time limit, so an outage of Kafka does not reorder messages. Memory stays bounded
  * during the outage, because the edge limits the number of unacknowledged messages that it sends.
@@ -41,7 +36,6 @@ import org.slf4j.LoggerFactory;
 final class Sink implements Connector {
 
     private static final Logger LOG = LoggerFactory.getLogger(Sink.class);
-    private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -49,21 +43,17 @@ final class Sink implements Connector {
      * The single thread that passes messages to the producer. The executor is never shut down, because the MQTT client
      * may still submit tasks after a disconnect. Its thread ends after a minute without work.
      */
-    private final Executor writer = new ThreadPoolExecutor(
+    private final Executor executor = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), DaemonThreads.named("hereabouts-sink"));
 
     private final CompletableFuture<String> end = new CompletableFuture<>();
-    private final AtomicInteger inFlight = new AtomicInteger();
     private final SinkRecords records;
     private final Producer<byte[], byte[]> producer;
-    private final DeadLetterWriter deadLetters;
-    private final Counter written;
+    private final SinkWriter writer;
     private final Counter lost;
     private final SinkSession session;
 
     private long nextWarningNanos = System.nanoTime();
-    private volatile long progressNanos;
-    private volatile boolean closing;
 
     private Sink(
             SinkConfig config,
@@ -73,16 +63,14 @@ final class Sink implements Connector {
             MeterRegistry metrics) {
         this.records = records;
         this.producer = new KafkaProducer<>(producerSettings(kafka));
-        this.deadLetters = new DeadLetterWriter(
-                producer, topics.deadLetters(), metrics, "hereabouts.sink.dead.letters", List.of("loop", "too_long"));
-        this.written = metrics.counter("hereabouts.sink.written");
+        this.writer =
+                new SinkWriter(records, producer::send, topics.deadLetters(), executor, System::nanoTime, metrics, end);
         this.lost = metrics.counter("hereabouts.sink.messages.lost");
-        metrics.gauge("hereabouts.sink.in.flight", inFlight);
         this.session = new SinkSession(
                 config.id(),
                 config.subscriber(),
-                this::write,
-                writer,
+                this::receive,
+                executor,
                 metrics.counter("hereabouts.sink.sessions.lost"),
                 end);
     }
@@ -115,28 +103,10 @@ final class Sink implements Connector {
         return settings;
     }
 
-    private void write(Mqtt5Publish publish) {
-        if (closing || end.isDone()) {
-            return;
-        }
-        countLosses(Envelopes.messagesLost(publish, records.names()));
-        if (inFlight.get() == 0) {
-            progressNanos = System.nanoTime();
-        }
-        inFlight.incrementAndGet();
-        try {
-            ProducerRecord<byte[], byte[]> record = records.of(publish, System.currentTimeMillis());
-            if (records.isLoop(record)) {
-                reject(
-                        publish,
-                        record,
-                        "loop",
-                        "a source has read the message from that topic, so the sink would write to its own input");
-                return;
-            }
-            var unused = producer.send(record, (metadata, error) -> sent(publish, record, error));
-        } catch (RuntimeException e) {
-            fail(e);
+    private void receive(Mqtt5Publish publish) {
+        if (writer.isOpen()) {
+            countLosses(Envelopes.messagesLost(publish, records.names()));
+            writer.write(publish, System.currentTimeMillis(), publish::acknowledge);
         }
     }
 
@@ -156,49 +126,6 @@ final class Sink implements Connector {
                     records.target().name(),
                     session.clientId(),
                     (long) lost.count());
-        }
-    }
-
-    private void sent(Mqtt5Publish publish, ProducerRecord<byte[], byte[]> record, @Nullable Exception error) {
-        if (error instanceof RecordTooLargeException) {
-            // This callback can run on the producer's I/O thread, which must not block in another send.
-            writer.execute(() -> reject(publish, record, "too_long", error.getMessage()));
-            return;
-        }
-        if (error == null) {
-            written.increment();
-        }
-        complete(publish, error);
-    }
-
-    private void reject(
-            Mqtt5Publish publish, ProducerRecord<byte[], byte[]> record, String reason, @Nullable String detail) {
-        ConsumerRecord<byte[], byte[]> bad = new ConsumerRecord<>(record.topic(), -1, -1, record.key(), record.value());
-        record.headers().forEach(bad.headers()::add);
-        try {
-            var unused = deadLetters.write(bad, reason, detail, (metadata, error) -> complete(publish, error));
-        } catch (RuntimeException e) {
-            fail(e);
-        }
-    }
-
-    private void complete(Mqtt5Publish publish, @Nullable Exception error) {
-        if (error != null) {
-            fail(error);
-            return;
-        }
-        progressNanos = System.nanoTime();
-        inFlight.decrementAndGet();
-        publish.acknowledge();
-    }
-
-    /**
-     * Ends the sink because a write has failed. Unacknowledged messages stay in the MQTT session, so the next sink with
-     * the same id receives them.
-     */
-    private void fail(Exception error) {
-        if (!closing) {
-            end.complete("Failed to write to Kafka topic " + records.target().name() + ": " + error);
         }
     }
 
@@ -225,18 +152,13 @@ final class Sink implements Connector {
 
     @Override
     public List<String> notReady() {
-        List<String> reasons = new ArrayList<>();
-        session.notReady().ifPresent(reasons::add);
-        if (inFlight.get() > 0 && System.nanoTime() - progressNanos > STALLED_AFTER.toNanos()) {
-            reasons.add("Kafka has acknowledged no write to " + records.target().name() + " for "
-                    + STALLED_AFTER.toSeconds() + " s");
-        }
-        return reasons;
+        return Stream.concat(session.notReady().stream(), writer.stalled().stream())
+                .toList();
     }
 
     @Override
     public void close() {
-        closing = true;
+        writer.beginClosing();
         producer.close(CLOSE_TIMEOUT);
         session.close();
     }

@@ -127,7 +127,7 @@ final class SinkSession implements AutoCloseable {
      * subscription does not exist yet. A subscription that has user properties but no {@code neighborhood-id} or
      * {@code geofence-id} gets the sink's id as that name, so that a later run replaces the subscription.
      */
-    private static Mqtt5Subscribe subscribePacket(String id, Mqtt5Subscribe given, UserPropertyNames names) {
+    static Mqtt5Subscribe subscribePacket(String id, Mqtt5Subscribe given, UserPropertyNames names) {
         Mqtt5UserProperties properties = given.getUserProperties();
         if (!properties.asList().isEmpty() && nameOf(given, names).findAny().isEmpty()) {
             boolean hasNeighborhood =

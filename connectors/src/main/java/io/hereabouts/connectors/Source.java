@@ -9,8 +9,10 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +35,7 @@ final class Source implements Connector, TopicFollower.Task {
 
     private static final int SESSION_TIMEOUT_MILLIS = 10_000;
     private static final int MAX_PACED_BATCH = 1_000;
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
 
     /** The lag in records from which the source is catching up, and so waits for routers and trackers. */
     private static final int CATCH_UP_LAG = 10_000;
@@ -39,18 +44,27 @@ final class Source implements Connector, TopicFollower.Task {
     private final String group;
     private final TopicReader reader;
     private final BatchPublisher publisher;
-    private final SourceOffsets offsets;
+    private final Producer<byte[], byte[]> deadLetters;
+    private final SourceProgress progress;
+    private final SourcePartitions partitions;
     private final TopicFollower follower;
     private final CompletableFuture<String> end = new CompletableFuture<>();
-    private List<ConsumerRecord<byte[], byte[]>> batch = List.of();
     private long dueNanos = System.nanoTime();
 
-    private Source(SourceConfig config, String group, TopicReader reader, BatchPublisher publisher) {
+    private Source(
+            SourceConfig config,
+            String group,
+            TopicReader reader,
+            BatchPublisher publisher,
+            Producer<byte[], byte[]> deadLetters) {
         this.config = config;
         this.group = group;
         this.reader = reader;
         this.publisher = publisher;
-        this.offsets = new SourceOffsets(reader.consumer(), config.since());
+        this.deadLetters = deadLetters;
+        this.progress = new SourceProgress(
+                config.since(), offsets -> reader.consumer().commitSync(offsets, COMMIT_TIMEOUT), System.nanoTime());
+        this.partitions = new SourcePartitions(reader.consumer(), config.since(), progress);
         this.follower = new TopicFollower(reader, this);
     }
 
@@ -71,41 +85,49 @@ final class Source implements Connector, TopicFollower.Task {
         if (config.rate() > 0) {
             consumer.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.min(config.rate(), MAX_PACED_BATCH));
         }
-        BatchPublisher publisher = new BatchPublisher(config, settings, metrics);
+        UserPropertyNames names =
+                new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""));
+        Producer<byte[], byte[]> deadLetters = new KafkaProducer<>(kafka.producer("hereabouts-source-dead-letters"));
+        BatchPublisher publisher = new BatchPublisher(
+                new SourceRecords(config, names),
+                new KafkaPublications(settings),
+                deadLetters::send,
+                topics.deadLetters(),
+                metrics);
         TopicReader reader = TopicReader.openUnfiltered(consumer);
-        Source source = new Source(config, group, reader, publisher);
+        Source source = new Source(config, group, reader, publisher, deadLetters);
         Gauge.builder(
                         "hereabouts.source.lag",
                         () -> ConsumerLag.of(reader.consumer().metrics(), topic))
                 .register(metrics);
-        reader.consumer().subscribe(List.of(topic), source.offsets);
+        reader.consumer().subscribe(List.of(topic), source.partitions);
         source.follower.start();
         return source;
     }
 
     @Override
     public void poll() throws InterruptedException {
-        if (batch.isEmpty()) {
+        if (publisher.isIdle()) {
             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
-            offsets.position();
-            batch = reader.poll();
+            partitions.position();
+            List<ConsumerRecord<byte[], byte[]>> batch = reader.poll();
             if (config.rate() > 0) {
                 dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(batch.size()) / config.rate();
             }
             publisher.add(batch);
         }
-        publisher.flush(
-                ConsumerLag.of(reader.consumer().metrics(), config.topic().name()) > CATCH_UP_LAG);
-        batch.forEach(offsets::done);
-        batch = List.of();
-        offsets.commitIfDue();
+        boolean isCatchingUp =
+                ConsumerLag.of(reader.consumer().metrics(), config.topic().name()) > CATCH_UP_LAG;
+        publisher.flush(isCatchingUp).forEach(progress::done);
+        progress.commitIfDue(System.nanoTime());
     }
 
     @Override
     public void onStop(@Nullable Throwable cause) {
         try (publisher) {
-            offsets.commit();
+            progress.commit();
         } finally {
+            deadLetters.close(Duration.ZERO);
             follower.dead().ifPresent(end::complete);
         }
     }
@@ -135,7 +157,7 @@ final class Source implements Connector, TopicFollower.Task {
     @Override
     public List<String> notReady() {
         List<String> outage = follower.notReady();
-        return outage.isEmpty() && !offsets.isAssigned() ? List.of("is joining consumer group " + group) : outage;
+        return outage.isEmpty() && !partitions.isAssigned() ? List.of("is joining consumer group " + group) : outage;
     }
 
     @Override

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.schemas.avro.Envelope;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SchemaIds;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +48,21 @@ class SinkRecordsTest {
 
         assertThat(record.timestamp()).isEqualTo(5_000);
         assertThat(Framing.schemaId(record.value())).isEqualTo(42);
+    }
+
+    @Test
+    void shouldWriteAnAvroEnvelopeThatAgreesWithTheHeaders() throws Exception {
+        SinkRecords records = new SinkRecords(
+                new TargetTopic("t", Map.of()), SinkConfig.Format.AVRO, SchemaIds.ENVELOPE, UserPropertyNames.DEFAULT);
+
+        var record = records.of(EnvelopesTest.publish("entity", "d1", "publication-id", "7f", "replayed", "true"), 0);
+
+        Envelope envelope = Framing.decode(record.value(), Envelope.class);
+        assertThat(envelope.getEntity()).isEqualTo("d1");
+        assertThat(envelope.getPublicationId()).isEqualTo("7f");
+        assertThat(record.headers())
+                .map(header -> header.key() + "=" + new String(header.value(), UTF_8))
+                .containsExactly("entity=d1", "publication-id=7f", "replayed=true", "mqtt-topic=a/b");
     }
 
     @Test

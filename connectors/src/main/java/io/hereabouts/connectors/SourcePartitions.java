@@ -1,6 +1,5 @@
 package io.hereabouts.connectors;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,41 +9,31 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides at which offset a source starts reading each assigned partition, and commits the source's progress.
- *
- * <p>The time of the option {@code --since} is stored as the metadata of each committed offset. A source that is
- * started with a new time therefore seeks to that time once, and a restart with the same time continues at the
- * committed offsets. Only the consumer's thread may call the methods, except {@link #isAssigned}.
+ * Moves a source's consumer to the start offset of each partition that is assigned to it, and commits the
+ * {@link SourceProgress} before a partition is revoked. Only the consumer's thread may call the methods, except
+ * {@link #isAssigned}.
  */
-final class SourceOffsets implements ConsumerRebalanceListener {
+final class SourcePartitions implements ConsumerRebalanceListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SourceOffsets.class);
-    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(SourcePartitions.class);
 
     private final Consumer<byte[], byte[]> consumer;
     private final @Nullable Instant since;
-    private final String metadata;
+    private final SourceProgress progress;
     private final Set<TopicPartition> unpositioned = new HashSet<>();
-    private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
-    private long committedNanos = System.nanoTime();
-    private boolean commitFails;
     private volatile boolean assigned;
 
-    SourceOffsets(Consumer<byte[], byte[]> consumer, @Nullable Instant since) {
+    SourcePartitions(Consumer<byte[], byte[]> consumer, @Nullable Instant since, SourceProgress progress) {
         this.consumer = consumer;
         this.since = since;
-        this.metadata = since == null ? "" : "since " + since;
+        this.progress = progress;
     }
 
     /** Returns whether the source has joined its consumer group, even if no partition was assigned to it. */
@@ -73,7 +62,7 @@ final class SourceOffsets implements ConsumerRebalanceListener {
         Set<TopicPartition> fresh = new HashSet<>();
         for (TopicPartition partition : unpositioned) {
             OffsetAndMetadata offset = committed.get(partition);
-            if (offset != null && (since == null || offset.metadata().equals(metadata))) {
+            if (offset != null && progress.resumesAt(offset)) {
                 consumer.seek(partition, offset);
             } else {
                 fresh.add(partition);
@@ -86,7 +75,7 @@ final class SourceOffsets implements ConsumerRebalanceListener {
                 LOG.warn("--since {} skips {} unread records of {}", since, offset - before.offset(), partition);
             }
             consumer.seek(partition, offset);
-            uncommitted.put(partition, new OffsetAndMetadata(offset, metadata));
+            progress.startAt(partition, offset);
         });
         consumer.resume(unpositioned);
         unpositioned.clear();
@@ -105,55 +94,15 @@ final class SourceOffsets implements ConsumerRebalanceListener {
         return offsets;
     }
 
-    /**
-     * Marks a record and all earlier records of its partition as processed, so that the next commit includes them. Call
-     * this only after Kafka has acknowledged the resulting publications and dead letters.
-     */
-    void done(ConsumerRecord<byte[], byte[]> record) {
-        uncommitted.put(
-                new TopicPartition(record.topic(), record.partition()),
-                new OffsetAndMetadata(record.offset() + 1, record.leaderEpoch(), metadata));
-    }
-
-    void commitIfDue() {
-        if (System.nanoTime() - committedNanos > COMMIT_INTERVAL.toNanos()) {
-            commit();
-        }
-    }
-
-    /**
-     * Commits the offsets of the processed records. A failure is logged and not thrown, because it loses nothing. It
-     * causes duplicates only if the source stops or loses partitions before the next successful commit.
-     */
-    void commit() {
-        committedNanos = System.nanoTime();
-        if (uncommitted.isEmpty()) {
-            return;
-        }
-        try {
-            consumer.commitSync(uncommitted, COMMIT_TIMEOUT);
-            uncommitted.clear();
-            commitFails = false;
-        } catch (WakeupException e) {
-            // The wakeup was meant to end a poll, not this commit.
-            commit();
-        } catch (KafkaException e) {
-            if (!commitFails) {
-                LOG.warn("Failed to commit offsets, so a restart would publish duplicates; retrying: {}", e.toString());
-            }
-            commitFails = true;
-        }
-    }
-
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-        commit();
+        progress.commit();
         onPartitionsLost(partitions);
     }
 
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
-        uncommitted.keySet().removeAll(partitions);
+        progress.forget(partitions);
         unpositioned.removeAll(partitions);
     }
 }
