@@ -1,11 +1,9 @@
 package io.hereabouts.connectors.replay;
 
-import java.io.BufferedInputStream;
+import io.hereabouts.runtime.table.Gzip;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
 import java.util.Arrays;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +17,7 @@ final class ByteLines implements Lines {
     static final int MAX_BYTES = 1 << 20;
 
     /** The size of each of a file's three buffers. It is small, because hundreds of files may be open at once. */
-    private static final int BUFFER_BYTES = 16_384;
+    static final int BUFFER_BYTES = 16_384;
 
     private final InputStream in;
     private final byte[] chunk = new byte[BUFFER_BYTES];
@@ -35,16 +33,7 @@ final class ByteLines implements Lines {
     }
 
     static ByteLines of(InputStream raw) throws IOException {
-        return new ByteLines(unpacked(raw));
-    }
-
-    /** Wraps a stream in a buffer, and decompresses it if it begins with the magic number of gzip. */
-    static InputStream unpacked(InputStream raw) throws IOException {
-        PushbackInputStream in = new PushbackInputStream(new BufferedInputStream(raw, BUFFER_BYTES), 2);
-        byte[] magic = in.readNBytes(2);
-        in.unread(magic);
-        boolean gzip = magic.length == 2 && (magic[0] & 0xff) == 0x1f && (magic[1] & 0xff) == 0x8b;
-        return gzip ? new GZIPInputStream(in, BUFFER_BYTES) : in;
+        return new ByteLines(Gzip.unpacked(raw, BUFFER_BYTES));
     }
 
     @Override

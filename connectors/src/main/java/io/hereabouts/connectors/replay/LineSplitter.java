@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * Splits a line of CSV into its values, as in RFC 4180: a value may be quoted, and a quote inside it is doubled. Line
- * breaks inside quotes are not supported, so that an unclosed quote invalidates only its own line. Immutable.
+ * breaks inside quotes are not supported, so that an unclosed quote invalidates only its own line. That is why a
+ * replay does not use {@code CsvReader}, which cannot continue after a malformed row. Immutable.
  *
  * @param separator the character between values
  * @param quote the character that encloses a quoted value

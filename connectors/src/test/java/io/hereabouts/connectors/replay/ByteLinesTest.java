@@ -41,6 +41,18 @@ class ByteLinesTest {
     }
 
     @Test
+    void shouldNotOverflowTheStackOnManyEmptyGzipMembers() throws IOException {
+        byte[] empty = gzip("");
+        ByteArrayOutputStream members = new ByteArrayOutputStream();
+        for (int i = 0; i < 100_000; i++) {
+            members.write(empty);
+        }
+        assertThatThrownBy(() -> lines(members.toByteArray()))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("more than 100 empty parts in a row");
+    }
+
+    @Test
     void shouldAgreeWithSplitOnRandomLinesOfAnyLength() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 200; i++) {

@@ -157,7 +157,7 @@ final class Upload {
     private void gunzip() throws IOException {
         Path plain = UploadFiles.create(UploadFiles.DIRECTORY);
         try {
-            try (InputStream in = new CountedFile(file, ReadProgress.NONE).content();
+            try (InputStream in = CountedFile.open(file, ReadProgress.NONE);
                     OutputStream out = Files.newOutputStream(plain)) {
                 byte[] buffer = new byte[1 << 16];
                 long total = 0;

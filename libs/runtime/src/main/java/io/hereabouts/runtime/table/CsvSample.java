@@ -7,19 +7,15 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.commons.csv.CSVFormat;
-import org.apache.commons.csv.CSVParser;
-import org.apache.commons.csv.CSVRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,12 +47,12 @@ public record CsvSample(Charset encoding, char separator, TableSample table) {
             throws IOException {
         byte[] head = in.readNBytes(TableSample.MAX_BYTES);
         Charset charset = encoding == null ? guessEncoding(head, in) : encoding;
-        String text = new String(head, charset).replaceFirst("^\uFEFF", "");
+        String text = new String(head, charset);
         // If the size limit was reached, the last line is probably incomplete and is dropped.
         String lines = head.length < TableSample.MAX_BYTES
                 ? text
                 : text.substring(0, Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1);
-        if (lines.isEmpty() && !text.isEmpty()) {
+        if (lines.isEmpty() && head.length == TableSample.MAX_BYTES) {
             throw new IOException("the header is longer than " + (TableSample.MAX_BYTES >> 20) + " MiB");
         }
         CsvSample best = Collections.max(
@@ -100,24 +96,12 @@ public record CsvSample(Charset encoding, char separator, TableSample table) {
     }
 
     private static TableSample parse(String text, char separator) {
-        CSVFormat format = CSVFormat.RFC4180
-                .builder()
-                .setDelimiter(separator)
-                .setIgnoreEmptyLines(true)
-                .setTrailingData(true)
-                .setLenientEof(true)
-                .get();
-        try (CSVParser parser = CSVParser.parse(text, format)) {
-            Iterator<CSVRecord> records = parser.iterator();
-            List<String> header = records.hasNext() ? records.next().toList() : List.of();
+        try (CsvReader reader = new CsvReader(new StringReader(text), separator, CsvReader.Tolerance.BROKEN_QUOTES)) {
+            List<String> header = reader.header();
             List<Map<String, String>> rows = new ArrayList<>();
-            while (records.hasNext() && rows.size() < TableSample.MAX_ROWS) {
-                CSVRecord record = records.next();
-                if (record.size() == header.size()) {
-                    Map<String, String> row = new HashMap<>();
-                    for (int i = 0; i < header.size(); i++) {
-                        row.put(header.get(i), record.get(i));
-                    }
+            Map<String, String> row;
+            while (rows.size() < TableSample.MAX_ROWS && (row = reader.next()) != null) {
+                if (reader.width() == header.size()) {
                     rows.add(row);
                 }
             }

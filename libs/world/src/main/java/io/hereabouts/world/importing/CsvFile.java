@@ -1,23 +1,15 @@
 package io.hereabouts.world.importing;
 
-import java.io.BufferedReader;
+import io.hereabouts.runtime.table.CsvReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
-import org.apache.commons.csv.CSVFormat;
-import org.apache.commons.csv.CSVParser;
-import org.apache.commons.csv.CSVRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,24 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements LocalFile {
 
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
-    private static final Pattern LINE_BREAK = Pattern.compile("\\r\\n?|\\n");
-
     @Override
     public FeatureReader open(ReadProgress progress) throws IOException {
-        CountedFile bytes = new CountedFile(file, progress);
-        Reader text = new BufferedReader(new InputStreamReader(
-                bytes.content(),
-                layout.encoding()
-                        .newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPORT)
-                        .onUnmappableCharacter(CodingErrorAction.REPORT)));
+        // Unlike a charset, a decoder reports malformed bytes and does not replace them.
+        Reader text = new InputStreamReader(
+                CountedFile.open(file, progress), layout.encoding().newDecoder());
         try {
-            text.mark(1);
-            if (text.read() != BYTE_ORDER_MARK) {
-                text.reset();
-            }
-            Rows rows = new Rows(this, text);
+            Rows rows = new Rows(this, new CsvReader(text, layout.separator(), CsvReader.Tolerance.NONE));
             rows.checkHeader();
             return new FeatureReader(rows, rules);
         } catch (IllegalArgumentException e) {
@@ -65,32 +46,12 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
         return new IOException(file + ", near line " + line + ": " + problem, e);
     }
 
-    /** A source that reads the rows of the CSV file one at a time. */
-    private static final class Rows implements RawFeature.Source {
+    private record Rows(CsvFile csv, CsvReader reader) implements RawFeature.Source {
 
-        private final CsvFile csv;
-        private final CSVParser parser;
-        private final Iterator<CSVRecord> rows;
-
-        Rows(CsvFile csv, Reader text) throws IOException {
-            this.csv = csv;
-            this.parser = CSVFormat.RFC4180
-                    .builder()
-                    .setDelimiter(csv.layout.separator())
-                    .setHeader()
-                    .setSkipHeaderRecord(true)
-                    .setAllowMissingColumnNames(true)
-                    .setIgnoreEmptyLines(true)
-                    .get()
-                    .parse(text);
-            this.rows = parser.iterator();
-        }
-
-        void checkHeader() {
-            List<String> names = parser.getHeaderNames();
-            long first = firstLine(names);
-            if (isRefused(first)) {
-                throw new IllegalArgumentException(spansLines(first));
+        void checkHeader() throws IOException {
+            List<String> names = reader.header();
+            if (spansLinesUnexpectedly()) {
+                throw new IllegalArgumentException(multilineProblem());
             }
             Set<String> seen = new HashSet<>();
             for (String name : names) {
@@ -100,7 +61,7 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
                 }
             }
             for (String column : csv.layout.place().columns()) {
-                if (!parser.getHeaderMap().containsKey(column)) {
+                if (!names.contains(column)) {
                     throw new IllegalArgumentException(
                             "no column '" + column + "'; the columns are: " + String.join(", ", names));
                 }
@@ -109,60 +70,43 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
 
         @Override
         public @Nullable RawFeature next() throws IOException {
-            long line = parser.getCurrentLineNumber() + 1;
+            long line = reader.lastLine() + 1;
             try {
-                return rows.hasNext() ? feature(rows.next()) : null;
-            } catch (UncheckedIOException e) {
-                throw csv.explained(Objects.requireNonNull(e.getCause()), line);
+                Map<String, String> row = reader.next();
+                return row == null ? null : feature(row);
+            } catch (IOException e) {
+                throw csv.explained(e, line);
             }
         }
 
-        /**
-         * Returns the line number at which the most recently parsed row begins. The parser reports only the last line
-         * of a row, so the line breaks in the row's values are subtracted.
-         */
-        private long firstLine(List<String> values) {
-            long line = parser.getCurrentLineNumber();
-            for (String value : values) {
-                if (value.indexOf('\n') >= 0 || value.indexOf('\r') >= 0) {
-                    line -= LINE_BREAK.matcher(value).results().count();
-                }
-            }
-            return line;
-        }
-
-        private boolean isRefused(long firstLine) {
-            return firstLine < parser.getCurrentLineNumber() && !csv.layout.multiline();
-        }
-
-        private String spansLines(long first) {
-            return "a quoted value spans lines " + first + " to " + parser.getCurrentLineNumber()
-                    + "; close its quote, or allow that with --multiline";
-        }
-
-        private RawFeature feature(CSVRecord row) {
-            long first = firstLine(row.toList());
-            String position = "line " + first;
-            if (isRefused(first)) {
+        private RawFeature feature(Map<String, String> row) throws IOException {
+            String position = "line " + reader.firstLine();
+            if (spansLinesUnexpectedly()) {
                 // Report no id. The quoted value may contain other rows, whose entities must not count as missing from
                 // the file.
-                return RawFeature.bad(position, null, Map.of(), spansLines(first));
+                return RawFeature.bad(position, null, Map.of(), multilineProblem());
             }
-            if (row.size() != parser.getHeaderNames().size()) {
+            int columns = reader.header().size();
+            if (reader.width() != columns) {
                 // Report no columns. They may be shifted, so the value in the id column may not be the id.
                 return RawFeature.bad(
-                        position,
-                        null,
-                        Map.of(),
-                        "row has " + row.size() + " columns, the header has "
-                                + parser.getHeaderNames().size());
+                        position, null, Map.of(), "row has " + reader.width() + " columns, the header has " + columns);
             }
-            return csv.layout.feature(position, row.toMap(), csv.rules.moving());
+            return csv.layout.feature(position, row, csv.rules.moving());
+        }
+
+        private boolean spansLinesUnexpectedly() {
+            return !csv.layout.multiline() && reader.firstLine() < reader.lastLine();
+        }
+
+        private String multilineProblem() {
+            return "a quoted value spans lines " + reader.firstLine() + " to " + reader.lastLine()
+                    + "; close its quote, or allow that with --multiline";
         }
 
         @Override
         public void close() throws IOException {
-            parser.close();
+            reader.close();
         }
     }
 }

@@ -16,7 +16,7 @@ public record GeoJsonFile(Path file, ImportRules rules) implements LocalFile {
     @Override
     public FeatureReader open(ReadProgress progress) throws IOException {
         ReferenceSystem system = JsonOutline.of(file, progress).referenceSystem();
-        InputStream in = new CountedFile(file, progress).content();
+        InputStream in = CountedFile.open(file, progress);
         try {
             return new FeatureReader(GeoJsonStream.ofCollection(file, in, system), rules);
         } catch (IOException e) {

@@ -44,7 +44,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
         if (!Files.isRegularFile(file)) {
             return false;
         }
-        try (InputStream in = new CountedFile(file, progress).content()) {
+        try (InputStream in = CountedFile.open(file, progress)) {
             in.mark(1);
             if (in.read() == RECORD_SEPARATOR) {
                 return true;
@@ -106,13 +106,13 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
     @Override
     public FeatureReader open(ReadProgress progress) throws IOException {
         boolean prettyPrinted = isPrettyPrinted();
-        InputStream in = new CountedFile(file, progress).content();
+        InputStream in = CountedFile.open(file, progress);
         return new FeatureReader(prettyPrinted ? GeoJsonStream.ofFeatures(file, in) : new Records(in), rules);
     }
 
     /** Returns true if the file begins with a well-formed JSON value that spans several lines. */
     private boolean isPrettyPrinted() throws IOException {
-        try (InputStream in = new CountedFile(file, ReadProgress.NONE).content();
+        try (InputStream in = CountedFile.open(file, ReadProgress.NONE);
                 JsonParser parser = JSON.createParser(in)) {
             parser.nextToken();
             int firstLine = parser.currentTokenLocation().getLineNr();

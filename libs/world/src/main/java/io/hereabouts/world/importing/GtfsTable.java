@@ -1,21 +1,14 @@
 package io.hereabouts.world.importing;
 
+import io.hereabouts.runtime.table.CsvReader;
 import java.io.Closeable;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.IntConsumer;
-import org.apache.commons.csv.CSVFormat;
-import org.apache.commons.csv.CSVParser;
-import org.apache.commons.csv.CSVRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class GtfsTable implements Closeable {
 
     private static final int MAX_ROW_BYTES = 1 << 20;
-    private static final CSVFormat FORMAT = CSVFormat.RFC4180
-            .builder()
-            .setIgnoreEmptyLines(true)
-            .setIgnoreSurroundingSpaces(true)
-            .get();
 
     private final String name;
-    private final CSVParser parser;
-    private final Iterator<CSVRecord> records;
-    private List<String> header = List.of();
+    private final CsvReader reader;
     private long rowBytes;
 
     /**
@@ -46,46 +32,31 @@ final class GtfsTable implements Closeable {
     GtfsTable(GtfsArchive archive, String file, IntConsumer progress) throws IOException {
         this.name = archive.path() + ", " + file;
         InputStream in = new Limited(archive.content(file), archive.size(file), progress);
-        this.parser = FORMAT.parse(new InputStreamReader(in, StandardCharsets.UTF_8));
-        this.records = parser.iterator();
+        this.reader = new CsvReader(
+                new InputStreamReader(in, StandardCharsets.UTF_8), ',', CsvReader.Tolerance.SURROUNDING_SPACES);
     }
 
     /** Returns the values of the next row by column, or null at the end of the file. */
     @Nullable
     Map<String, String> next() throws IOException {
         try {
-            if (header.isEmpty() && records.hasNext()) {
-                // After a byte order mark, the parser does not recognize the quotes around the first name.
-                header = records.next().stream()
-                        .map(column -> column.replace("\uFEFF", "").replace("\"", ""))
-                        .toList();
-            }
+            // The header is read first, so that it does not count towards the size of the first row.
+            reader.header();
             rowBytes = 0;
-            if (!records.hasNext()) {
-                return null;
-            }
-            CSVRecord record = records.next();
-            Map<String, String> row = new HashMap<>();
-            for (int i = 0; i < Math.min(header.size(), record.size()); i++) {
-                row.put(header.get(i), record.get(i));
-            }
-            return row;
-        } catch (UncheckedIOException e) {
-            throw new IOException(
-                    name + ", near line " + line() + ": "
-                            + Objects.requireNonNull(e.getCause()).getMessage(),
-                    e);
+            return reader.next();
+        } catch (IOException e) {
+            throw new IOException(name + ", near line " + line() + ": " + e.getMessage(), e);
         }
     }
 
     /** Returns the line number of the row that was read last. */
     long line() {
-        return parser.getCurrentLineNumber();
+        return reader.lastLine();
     }
 
     @Override
     public void close() throws IOException {
-        parser.close();
+        reader.close();
     }
 
     private final class Limited extends FilterInputStream {

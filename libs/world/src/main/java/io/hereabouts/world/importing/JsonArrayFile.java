@@ -43,7 +43,7 @@ public record JsonArrayFile(Path file, CsvLayout layout, ImportRules rules) impl
     @Override
     public FeatureReader open(ReadProgress progress) throws IOException {
         List<String> path = JsonOutline.of(file, progress).arrayPath();
-        InputStream in = new CountedFile(file, progress).content();
+        InputStream in = CountedFile.open(file, progress);
         try {
             return new FeatureReader(new Elements(this, JSON.createParser(in), path), rules);
         } catch (IOException | RuntimeException e) {

@@ -57,7 +57,7 @@ public final class JsonOutline {
         JsonOutline outline = new JsonOutline();
         outline.isOther = Files.exists(file);
         if (Files.isRegularFile(file)) {
-            try (InputStream in = new CountedFile(file, (bytes, of) -> progress.read(0, of)).content();
+            try (InputStream in = CountedFile.open(file, (bytes, of) -> progress.read(0, of));
                     JsonParser parser = JSON.createParser(in)) {
                 outline.document(parser);
             } catch (JsonProcessingException | CharConversionException e) {

@@ -131,7 +131,7 @@ public record ImportGuess(
     private static ImportGuess ofCsv(Path file, String noun, ImportChoices given, ReadProgress progress)
             throws IOException {
         CsvSample csv;
-        try (InputStream in = new CountedFile(file, ReadProgress.NONE).content()) {
+        try (InputStream in = CountedFile.open(file, ReadProgress.NONE)) {
             csv = CsvSample.read(in, given.encoding(), given.separator());
         }
         ImportChoices choices = given.with(SEPARATOR, csv.separator() == '\t' ? "tab" : String.valueOf(csv.separator()))

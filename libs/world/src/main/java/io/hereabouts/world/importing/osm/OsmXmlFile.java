@@ -33,7 +33,7 @@ public record OsmXmlFile(Path file, ImportRules rules) implements LocalFile {
         if (!Files.isRegularFile(file)) {
             return false;
         }
-        try (InputStream in = new CountedFile(file, ReadProgress.NONE).content()) {
+        try (InputStream in = CountedFile.open(file, ReadProgress.NONE)) {
             String start = new String(in.readNBytes(PROLOG_BYTES), StandardCharsets.UTF_8);
             Matcher root = ELEMENT.matcher(start);
             return start.replace("\uFEFF", "").stripLeading().startsWith("<")
@@ -55,7 +55,7 @@ public record OsmXmlFile(Path file, ImportRules rules) implements LocalFile {
         Path pbf = Files.createTempFile("hereabouts-", ".osm.pbf");
         pbf.toFile().deleteOnExit();
         try {
-            try (InputStream in = new CountedFile(file, progress).content();
+            try (InputStream in = CountedFile.open(file, progress);
                     OutputStream out = Files.newOutputStream(pbf)) {
                 XmlToPbf.convert(file, in, out);
             }
