@@ -18,7 +18,6 @@ import java.util.List;
  */
 public record EventWindow(long from, long to) {
 
-    /** The window that contains all event times. */
     public static final EventWindow ALL = new EventWindow(Long.MIN_VALUE, Long.MAX_VALUE);
 
     public EventWindow {

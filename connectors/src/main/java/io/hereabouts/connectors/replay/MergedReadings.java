@@ -20,7 +20,6 @@ final class MergedReadings implements Readings {
     /** The next reading of a stream, together with the rest of that stream. */
     private record Head(Reading reading, Readings rest) {}
 
-    /** Opens a stream. */
     interface Opening {
         Readings open() throws IOException;
     }

@@ -8,10 +8,8 @@ public interface PaceClock {
     /** Returns the time of a monotonic clock in nanoseconds, with an arbitrary origin. */
     long nanoTime();
 
-    /** Blocks for this number of nanoseconds. */
     void sleep(long nanos) throws InterruptedException;
 
-    /** The real clock, based on {@link System#nanoTime}. */
     PaceClock SYSTEM = new PaceClock() {
         @Override
         public long nanoTime() {

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** A stream of readings. Not thread-safe. */
 interface Readings extends AutoCloseable {
 
-    /** The stream without any reading. */
     Readings NONE = new Readings() {
         @Override
         public @Nullable Reading next() {

@@ -30,7 +30,6 @@ public record ReplayConfig(
         Path temporary,
         UserPropertyNames names) {
 
-    /** The default memory for sorting, 64 MiB. */
     public static final long DEFAULT_SORT_MEMORY = 64L << 20;
 
     private static final long MIN_SORT_MEMORY = 1L << 20;

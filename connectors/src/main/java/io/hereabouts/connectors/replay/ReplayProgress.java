@@ -8,7 +8,6 @@ import java.nio.file.Path;
  */
 public interface ReplayProgress {
 
-    /** A listener that ignores all calls. */
     ReplayProgress SILENT = new ReplayProgress() {};
 
     /**

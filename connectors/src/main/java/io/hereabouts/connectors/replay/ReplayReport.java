@@ -58,7 +58,6 @@ public record ReplayReport(
         return badLines.containsKey(DAMAGED_FILE);
     }
 
-    /** Returns the total number of rejected publications. */
     public long refusedInAll() {
         return sum(refused);
     }

@@ -202,7 +202,6 @@ final class RowReader implements Readings {
     /** Receives the outcome of each line that a reader reads. */
     interface Listener {
 
-        /** A listener that ignores all calls. */
         Listener NONE = new Listener() {};
 
         /** Called for every line, including headers and empty lines. */

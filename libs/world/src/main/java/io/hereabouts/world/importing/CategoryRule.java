@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A rule that assigns categories to the features of an imported file. */
 public interface CategoryRule {
 
     /**

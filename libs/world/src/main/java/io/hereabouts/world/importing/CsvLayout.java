@@ -30,7 +30,6 @@ public record CsvLayout(Place place, char separator, boolean decimalComma, Chars
     /** The columns of a CSV file that contain the geometry. */
     public sealed interface Place {
 
-        /** Returns the names of the geometry columns. */
         List<String> columns();
     }
 

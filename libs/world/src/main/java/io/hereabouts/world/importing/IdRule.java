@@ -40,7 +40,6 @@ public record IdRule(@Nullable String property, String prefix, boolean numbered)
         return new IdRule(property, "");
     }
 
-    /** Returns a copy of this rule with the given prefix in place of the current prefix. */
     public IdRule withPrefix(String before) {
         return new IdRule(property, before, numbered);
     }

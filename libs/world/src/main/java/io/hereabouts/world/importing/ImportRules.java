@@ -37,12 +37,10 @@ public record ImportRules(
         this(ids, categories, duplicateIds, false);
     }
 
-    /** Returns a copy of these rules with a different rule for ids. */
     public ImportRules withIds(IdRule other) {
         return new ImportRules(other, categories, duplicateIds, repair, moving, nameProperty, limitComplexity);
     }
 
-    /** Returns a copy of these rules with a different rule for categories. */
     public ImportRules withCategories(CategoryRule others) {
         return new ImportRules(ids, others, duplicateIds, repair, moving, nameProperty, limitComplexity);
     }

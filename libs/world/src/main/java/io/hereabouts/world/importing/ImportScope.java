@@ -25,7 +25,6 @@ public final class ImportScope {
     private final Set<Category> categories = new HashSet<>();
     private long withoutId;
 
-    /** Records a feature that was read from the given file. */
     public void add(WorldFile file, Feature feature) {
         if (feature instanceof Feature.Entity read) {
             ids.add(read.entity().id().value());

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonOutline {
 
-    /** The kinds of content that can be told apart. */
     public enum Kind {
         /** GeoJSON, or a missing, empty or malformed file, for which the GeoJSON reader reports the error. */
         GEOJSON,

@@ -3,7 +3,6 @@ package io.hereabouts.world.importing;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A {@link WorldFile} that is a file in the local file system. */
 public interface LocalFile extends WorldFile {
 
     Path file();

@@ -4,7 +4,6 @@ package io.hereabouts.world.importing;
 @FunctionalInterface
 public interface ReadProgress {
 
-    /** A listener that ignores all progress. */
     ReadProgress NONE = (bytes, of) -> {};
 
     /**

@@ -76,7 +76,6 @@ public record ImportChoices(Map<ImportOption, String> values) {
         values = Collections.unmodifiableMap(kept);
     }
 
-    /** Returns true if at least one of the given options is set. */
     public boolean hasAny(ImportOption... options) {
         return Stream.of(options).anyMatch(values::containsKey);
     }
