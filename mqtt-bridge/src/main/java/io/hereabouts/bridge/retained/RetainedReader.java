@@ -11,16 +11,11 @@ import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.Generations;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -36,16 +31,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the Kafka topic {@code retained} on its own thread, and searches the retained messages for new subscriptions.
  * As soon as any message is retained, the reader also follows the members of this edge's neighborhoods in the Kafka
- * topic {@code filters}.
- *
- * <p>A lookup first waits until {@code retained} has been read to its end, so that it finds every acknowledged message.
- * If the lookup needs the members of a neighborhood, it then waits for the end of {@code filters} too. Concurrent
- * lookups share these waits.
+ * topic {@code filters}. {@link RetainedLookups} decides when a search may run.
  */
 final class RetainedReader {
 
@@ -72,19 +62,6 @@ final class RetainedReader {
      */
     private static final int BATCH = 200;
 
-    /**
-     * Lookups of retained messages that wait until the reader has reached these end offsets. This is unrelated to the
-     * barrier records in the Kafka topic {@code filters}.
-     */
-    private record Barrier(List<RetainedLookup> lookups, Map<TopicPartition, Long> ends) {}
-
-    /**
-     * A lookup of retained messages that waits for the members of its neighborhoods. The reader loads members only
-     * while at least one message is retained. If none is, the lookup keeps waiting in case a message is retained soon,
-     * until its grace period ends at {@code until}.
-     */
-    private record NeedsMembers(RetainedLookup lookup, long until) {}
-
     private final EdgeLifecycle lifecycle;
     private final EdgeConfig config;
     private final EdgeLoop loop;
@@ -96,19 +73,10 @@ final class RetainedReader {
     private final MembershipCache members;
     private final RetainedLog log;
     private final RetainedFeed feed;
-    private final long graceMillis;
+    private final RetainedLookups lookups;
     private final List<TopicPartition> partitions;
-    private final Queue<RetainedLookup> submitted = new ConcurrentLinkedQueue<>();
-    private final Deque<NeedsMembers> needMembers = new ArrayDeque<>();
-    private @Nullable Barrier retainedBarrier;
-    private @Nullable Barrier membersBarrier;
-    private boolean followsMembers;
     private long sweepAt;
     private long candidatesAt;
-    private volatile Set<NeighborhoodId> followed = Set.of();
-
-    /** Whether {@link #followed} has been set since it was last applied to the membership cache. */
-    private volatile boolean mustReconcile;
 
     /**
      * True while the reader's thread is in a poll that {@link #submit} should abort with a wake-up. It stays false
@@ -138,8 +106,9 @@ final class RetainedReader {
         this.members = new MembershipCache(
                 reader, config.topics(), generations, /* reportsEntries= */ true, RECENT_SLICE_BYTES);
         this.log = new RetainedLog(table, () -> metrics.ignored("undecodable"));
-        this.graceMillis = config.edgeSettings().publishTimeout().plus(GRACE).toMillis();
+        long graceMillis = config.edgeSettings().publishTimeout().plus(GRACE).toMillis();
         this.feed = new RetainedFeed(table, members, graceMillis);
+        this.lookups = new RetainedLookups(new Kafka(), table, feed, loop.clock(), graceMillis);
         this.partitions = reader.partitionsOf(config.topics().retained());
     }
 
@@ -180,7 +149,7 @@ final class RetainedReader {
             var unused = lookup.result()
                     .completeOnTimeout(RetainedLookup.Snapshot.EMPTY, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
         }
-        submitted.add(lookup);
+        lookups.submit(lookup);
         if (idle.getAndSet(false)) {
             reader.consumer().wakeup();
         }
@@ -191,8 +160,7 @@ final class RetainedReader {
      * messages are sent to the subscriptions of that neighborhood. Thread-safe.
      */
     void follow(Set<NeighborhoodId> neighborhoods) {
-        followed = Set.copyOf(neighborhoods);
-        mustReconcile = true;
+        lookups.follow(neighborhoods);
     }
 
     /**
@@ -201,13 +169,13 @@ final class RetainedReader {
      */
     private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries) throws InterruptedException {
         Predicate<Retained> routed = retained -> watermark.isReached(retained.position());
-        passRetainedBarrier(routed);
         if (!table.isEmpty()) {
             // Long polls are turned off, because loading the members of neighborhoods assigns partitions of "filters"
             // and seeks in them. These calls would wait until Kafka answers the pending fetch.
             reader.stopLongPolling();
         }
-        passMembersBarrier(routed);
+        members.followGenerations();
+        lookups.advance(routed);
         long now = loop.now();
         feed.tick(now);
         if (now >= sweepAt) {
@@ -224,109 +192,18 @@ final class RetainedReader {
     }
 
     private List<ConsumerRecord<byte[], byte[]>> nextRecords() {
-        // The field idle is set before submitted is tested. If another thread calls submit() meanwhile, either this
-        // thread finds the lookup in submitted, or that thread finds idle set and wakes the Kafka consumer.
-        idle.set(retainedBarrier == null);
+        // The field idle is set before the test for new lookups. If another thread calls submit() meanwhile, either
+        // this thread finds the lookup, or that thread finds idle set and wakes the Kafka consumer.
+        idle.set(lookups.acceptsLookups());
         try {
-            if (retainedBarrier == null && !submitted.isEmpty()) {
+            if (lookups.acceptsLookups() && lookups.hasSubmitted()) {
                 idle.set(false);
                 return reader.poll(Duration.ZERO);
             }
-            boolean isWaiting = retainedBarrier != null
-                    || membersBarrier != null
-                    || (!needMembers.isEmpty() && !table.isEmpty())
-                    || feed.isWaiting();
-            return reader.poll(isWaiting ? WAITING : IDLE);
+            return reader.poll(lookups.isWaiting() || feed.isWaiting() ? WAITING : IDLE);
         } finally {
             idle.set(false);
         }
-    }
-
-    private void passRetainedBarrier(Predicate<Retained> routed) throws InterruptedException {
-        if (retainedBarrier == null && !submitted.isEmpty()) {
-            retainedBarrier = barrier(List.copyOf(submitted), partitions);
-        }
-        if (retainedBarrier == null || !reader.hasReached(retainedBarrier.ends())) {
-            return;
-        }
-        for (RetainedLookup lookup : retainedBarrier.lookups()) {
-            submitted.remove();
-            if (lookup.neighborhoods().findAny().isEmpty()) {
-                feed.search(lookup, routed, loop.now());
-                continue;
-            }
-            needMembers.add(new NeedsMembers(lookup, loop.now() + graceMillis));
-            // Loading the members of a neighborhood is slow, so the SUBSCRIBE waits for them only if one of its topic
-            // filters matches a retained message.
-            if (lookup.requests().stream().allMatch(request -> table.matching(request.subscription.topicFilter(), 1)
-                    .isEmpty())) {
-                lookup.result().complete(RetainedLookup.Snapshot.EMPTY);
-            }
-        }
-        retainedBarrier = null;
-    }
-
-    private void passMembersBarrier(Predicate<Retained> routed) throws InterruptedException {
-        members.followGenerations();
-        // Adding a neighborhood can make the consumer seek backwards. No neighborhood is therefore added while lookups
-        // wait for the end of the Kafka topic "filters".
-        if (membersBarrier == null && (mustReconcile || followsMembers == table.isEmpty())) {
-            members.follow(neededNeighborhoods());
-            mustReconcile = false;
-            followsMembers = !table.isEmpty();
-        }
-        if (membersBarrier == null && table.isEmpty()) {
-            while (!needMembers.isEmpty() && needMembers.element().until() <= loop.now()) {
-                RetainedLookup lookup = needMembers.remove().lookup();
-                lookup.requests().forEach(request -> request.searchNumber = 0);
-                // The last retained message may have been cleared while the lookup waited. A lookup that resumes has no
-                // timeout, and holds back all messages of its client.
-                lookup.result().complete(RetainedLookup.Snapshot.EMPTY);
-            }
-        } else if (membersBarrier == null && !needMembers.isEmpty()) {
-            needMembers.forEach(each -> each.lookup().neighborhoods().forEach(members::add));
-            membersBarrier = barrier(
-                    needMembers.stream().map(NeedsMembers::lookup).toList(),
-                    reader.consumer().assignment());
-        }
-        if (membersBarrier != null && reader.hasReached(membersBarrier.ends())) {
-            for (RetainedLookup lookup : membersBarrier.lookups()) {
-                needMembers.remove();
-                feed.search(lookup, routed, loop.now());
-            }
-            membersBarrier = null;
-        }
-    }
-
-    /**
-     * Fetches the end offsets of the partitions, and returns them together with the lookups that must wait for them.
-     * Uses the admin client, because a request of the consumer would wait until Kafka answers the pending fetch.
-     */
-    private Barrier barrier(List<RetainedLookup> lookups, Collection<TopicPartition> of) throws InterruptedException {
-        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
-        of.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
-        var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs((int) LOOKUP_MILLIS);
-        try {
-            Map<TopicPartition, Long> ends = new HashMap<>();
-            admin.listOffsets(latest, options)
-                    .all()
-                    .get()
-                    .forEach((partition, end) -> ends.put(partition, end.offset()));
-            return new Barrier(lookups, ends);
-        } catch (ExecutionException e) {
-            throw new KafkaException("Failed to fetch the end offsets for retained messages: " + e.getCause(), e);
-        }
-    }
-
-    private Set<NeighborhoodId> neededNeighborhoods() {
-        Set<NeighborhoodId> needed = new HashSet<>();
-        if (!table.isEmpty()) {
-            needed.addAll(followed);
-            needed.addAll(feed.neighborhoods());
-            needMembers.forEach(each -> each.lookup().neighborhoods().forEach(needed::add));
-            needed.removeIf(neighborhood -> !neighborhood.hasMembers());
-        }
-        return needed;
     }
 
     private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries) {
@@ -371,6 +248,52 @@ final class RetainedReader {
                 delivered.await();
                 characters = 0;
             }
+        }
+    }
+
+    private final class Kafka implements RetainedLookups.Source {
+        @Override
+        public Map<TopicPartition, Long> retainedEnds() throws InterruptedException {
+            return ends(partitions);
+        }
+
+        @Override
+        public Map<TopicPartition, Long> allEnds() throws InterruptedException {
+            return ends(reader.consumer().assignment());
+        }
+
+        /**
+         * Uses the admin client, because a request of the consumer would wait until Kafka answers the pending fetch.
+         */
+        private Map<TopicPartition, Long> ends(Collection<TopicPartition> of) throws InterruptedException {
+            Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+            of.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
+            var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs((int) LOOKUP_MILLIS);
+            try {
+                Map<TopicPartition, Long> ends = new HashMap<>();
+                admin.listOffsets(latest, options)
+                        .all()
+                        .get()
+                        .forEach((partition, end) -> ends.put(partition, end.offset()));
+                return ends;
+            } catch (ExecutionException e) {
+                throw new KafkaException("Failed to fetch the end offsets for retained messages: " + e.getCause(), e);
+            }
+        }
+
+        @Override
+        public boolean hasReached(Map<TopicPartition, Long> ends) {
+            return reader.hasReached(ends);
+        }
+
+        @Override
+        public void follow(Set<NeighborhoodId> neighborhoods) {
+            members.follow(neighborhoods);
+        }
+
+        @Override
+        public void add(NeighborhoodId neighborhood) {
+            members.add(neighborhood);
         }
     }
 }
