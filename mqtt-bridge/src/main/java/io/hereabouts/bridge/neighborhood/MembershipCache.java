@@ -56,8 +56,8 @@ public final class MembershipCache implements Membership {
     /**
      * The change that a new slice makes to a neighborhood.
      *
-     * @param entered the entities that have become members, and were not members in any generation before; empty while
-     *     the initial state is read
+     * @param entered the entities that have become members, and were not members in any generation before; empty for
+     *     an old slice that is read again because its neighborhood has just been added
      * @param left the entities that are no longer members in any generation
      */
     public record Change(NeighborhoodId neighborhood, Set<String> entered, Set<String> left) {}
@@ -70,7 +70,6 @@ public final class MembershipCache implements Membership {
     private final TopicReader reader;
     private final TopicCatalogue topics;
     private final Supplier<Generations> generations;
-    private final boolean reportsEntries;
 
     /**
      * The slice index of each generation that is being read, by the name of that generation's {@code filters} topic.
@@ -88,26 +87,13 @@ public final class MembershipCache implements Membership {
     private @Nullable Generations assigned;
 
     /**
-     * The end offsets of {@code filters} when reading began. Slices before these offsets are the initial state, so
-     * their entities are not reported as having entered.
-     */
-    private Map<TopicPartition, Long> initialEnds = Map.of();
-
-    /**
      * Creates a cache that follows no neighborhood yet.
      *
      * @param reader must read only committed records. Partitions of other Kafka topics stay assigned to it.
-     * @param reportsEntries whether a {@link Change} lists the entities that have entered. That needs the end offsets,
-     *     so following the first neighborhood then blocks until every partition has a leader.
      * @param recentBytes the memory for the recent slices of neighborhoods that are not followed yet
      */
     public MembershipCache(
-            TopicReader reader,
-            TopicCatalogue topics,
-            Supplier<Generations> generations,
-            boolean reportsEntries,
-            long recentBytes) {
-        this.reportsEntries = reportsEntries;
+            TopicReader reader, TopicCatalogue topics, Supplier<Generations> generations, long recentBytes) {
         this.reader = reader;
         this.topics = topics;
         this.generations = generations;
@@ -130,12 +116,7 @@ public final class MembershipCache implements Membership {
      */
     public void add(NeighborhoodId neighborhood) {
         if (assigned == null) {
-            Generations first = generations.get();
-            if (reportsEntries) {
-                initialEnds = reader.consumer()
-                        .endOffsets(topics.filterPartitions(first).keySet());
-            }
-            assign(first);
+            assign(generations.get());
         }
         if (slices.putIfAbsent(neighborhood, new ConcurrentHashMap<>()) == null) {
             indexes.values().forEach(index -> index.of(neighborhood).forEach(ref -> load(neighborhood, index, ref)));
@@ -202,11 +183,9 @@ public final class MembershipCache implements Membership {
                 }
                 return Optional.empty();
             }
-            boolean initial = !reportsEntries
-                    || reading == SliceIndex.Reading.REQUESTED
-                    || record.offset() < initialEnds.getOrDefault(partition, 0L);
+            boolean isOld = reading == SliceIndex.Reading.REQUESTED;
             return apply(neighborhood, new Place(index.generation, record.partition()), decode(ref, record.value()))
-                    .map(change -> initial ? new Change(neighborhood, Set.of(), change.left()) : change);
+                    .map(change -> isOld ? new Change(neighborhood, Set.of(), change.left()) : change);
         } catch (UndecodableException e) {
             LOG.warn("Skipping the slice at offset {} of {}: {}", record.offset(), partition, e.getMessage());
             return Optional.empty();

@@ -65,8 +65,7 @@ final class MemberReader {
     MemberReader(EdgeConfig config, EdgeLoop loop, Supplier<Generations> generations) {
         this.loop = loop;
         this.reader = TopicReader.open(config.kafka().committedConsumer(config.clientId("members")));
-        this.cache = new MembershipCache(
-                reader, config.topics(), generations, /* reportsEntries= */ false, /* recentBytes= */ 0);
+        this.cache = new MembershipCache(reader, config.topics(), generations, /* recentBytes= */ 0);
     }
 
     TopicFollower follower() {

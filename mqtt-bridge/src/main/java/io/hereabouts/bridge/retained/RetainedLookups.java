@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * members:   Unused → Outdated → (Loading →) Current → Outdated, Loading or Unused
  * </pre>
  *
- * <p>Performs no I/O, except through its {@link Source}. Times are milliseconds. Confined to the reader's thread, unless
- * a method says otherwise.
+ * <p>Performs no I/O, except through its {@link Source}. Times are milliseconds. Confined to the reader's thread,
+ * unless a method says otherwise.
  */
 final class RetainedLookups {
 
@@ -75,8 +76,10 @@ final class RetainedLookups {
          * consumer seek backwards.
          *
          * @param lookups the number of lookups at the head of {@link RetainedLookups#needMembers} that wait for this
+         * @param added the neighborhoods that were not followed before
          */
-        record Loading(int lookups, Map<TopicPartition, Long> ends) implements MembersState {}
+        record Loading(int lookups, Set<NeighborhoodId> added, Map<TopicPartition, Long> ends)
+                implements MembersState {}
     }
 
     /**
@@ -96,6 +99,7 @@ final class RetainedLookups {
     /** The argument of the last {@link #follow}, until the reader's thread has moved it to {@link #subscribed}. */
     private final AtomicReference<@Nullable Set<NeighborhoodId>> update = new AtomicReference<>();
 
+    private final Set<NeighborhoodId> followed = new HashSet<>();
     private Set<NeighborhoodId> subscribed = Set.of();
     private RetainedState retained = new RetainedState.Idle();
     private MembersState members = new MembersState.Unused();
@@ -199,18 +203,39 @@ final class RetainedLookups {
             needed.addAll(feed.neighborhoods());
             needed.removeIf(neighborhood -> !neighborhood.hasMembers());
             source.follow(needed);
+            followed.retainAll(needed);
         } else {
             needed.forEach(source::add);
         }
-        return needMembers.isEmpty()
-                ? new MembersState.Current()
-                : new MembersState.Loading(needMembers.size(), source.allEnds());
+        Set<NeighborhoodId> added =
+                needed.stream().filter(each -> !followed.contains(each)).collect(Collectors.toSet());
+        if (added.isEmpty() && needMembers.isEmpty()) {
+            return new MembersState.Current();
+        }
+        var loading = new MembersState.Loading(needMembers.size(), added, source.allEnds());
+        followed.addAll(added);
+        return loading;
+    }
+
+    /**
+     * Handles entities that the slice at this offset has added to a neighborhood. A slice that was written before the
+     * reader began to follow the neighborhood is ignored, however late it is read. A resumed session may have received
+     * the retained messages of these entities from its previous edge, or may be about to search for them.
+     */
+    void entered(NeighborhoodId neighborhood, Set<String> entities, TopicPartition partition, long offset) {
+        boolean isInitial = members instanceof MembersState.Loading loading
+                && loading.added().contains(neighborhood)
+                && offset < loading.ends().getOrDefault(partition, 0L);
+        if (!isInitial) {
+            feed.entered(neighborhood, entities, clock.millis());
+        }
     }
 
     /** Discards all members because no message is retained, and ends the lookups that have waited long enough. */
     private void stopFollowing() {
         if (!(members instanceof MembersState.Unused)) {
             source.follow(Set.of());
+            followed.clear();
             members = new MembersState.Unused();
         }
         while (!needMembers.isEmpty() && needMembers.element().until() <= clock.millis()) {

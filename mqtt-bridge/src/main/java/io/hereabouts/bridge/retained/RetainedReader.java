@@ -103,8 +103,7 @@ final class RetainedReader {
         this.table = table;
         this.writer = writer;
         this.generations = generations;
-        this.members = new MembershipCache(
-                reader, config.topics(), generations, /* reportsEntries= */ true, RECENT_SLICE_BYTES);
+        this.members = new MembershipCache(reader, config.topics(), generations, RECENT_SLICE_BYTES);
         this.log = new RetainedLog(table, () -> metrics.ignored("undecodable"));
         long graceMillis = config.edgeSettings().publishTimeout().plus(GRACE).toMillis();
         this.feed = new RetainedFeed(table, members, graceMillis);
@@ -216,7 +215,8 @@ final class RetainedReader {
                 loop.execute(() -> deliveries.left(change.neighborhood(), change.left()));
             }
             if (!change.entered().isEmpty()) {
-                feed.entered(change.neighborhood(), change.entered(), loop.now());
+                var partition = new TopicPartition(record.topic(), record.partition());
+                lookups.entered(change.neighborhood(), change.entered(), partition, record.offset());
             }
         });
     }

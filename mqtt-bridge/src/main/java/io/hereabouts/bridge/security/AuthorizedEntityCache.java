@@ -117,8 +117,7 @@ final class AuthorizedEntityCache implements EntitySource, AutoCloseable {
         followed = wanted;
         if (members == null) {
             TopicReader reader = TopicReader.open(settings("filters"));
-            MembershipCache cache = new MembershipCache(
-                    reader, config.topics(), generations, /* reportsEntries= */ false, /* recentBytes= */ 0);
+            MembershipCache cache = new MembershipCache(reader, config.topics(), generations, /* recentBytes= */ 0);
             members = cache;
             start(new TopicFollower(reader, () -> {
                 cache.follow(followed);

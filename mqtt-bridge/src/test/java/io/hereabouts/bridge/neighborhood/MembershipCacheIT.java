@@ -70,7 +70,7 @@ class MembershipCacheIT {
                         slice(6, 1 + i, "e6"));
             }
             producer.flush();
-            var cache = new MembershipCache(reader, TOPICS, () -> Generations.only(new Generation(1, 1)), true, 10_000);
+            var cache = new MembershipCache(reader, TOPICS, () -> Generations.only(new Generation(1, 1)), 10_000);
             cache.add(id(5));
             assertThat(readToEnd(reader, cache)).isEqualTo(NEIGHBORHOODS + 3 * REPLACEMENTS);
 
@@ -88,7 +88,7 @@ class MembershipCacheIT {
 
             assertThat(cache.of(id(990))).containsExactly("e990");
             assertThat(old).flatMap(cache::of).containsExactlyInAnyOrder("e500", "newcomer", "new", "four", "e700");
-            assertThat(entered).containsExactly("newcomer");
+            assertThat(entered).containsExactly("e5", "newcomer");
         }
     }
 

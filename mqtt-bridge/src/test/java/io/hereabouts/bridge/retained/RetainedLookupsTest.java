@@ -227,6 +227,40 @@ class RetainedLookupsTest {
     }
 
     @Test
+    void shouldNotSendASnapshotTwiceWhenASessionResumesWhileTheReaderLags() throws InterruptedException {
+        lookups.follow(Set.of(SOUTH));
+        retainAndRead("car", "bus");
+        resolve(NORTH, "car");
+        resolve(SOUTH, "bus");
+
+        RetainedLookup resuming = submit(in(NORTH, "a"), true);
+        advance();
+        read(filters);
+        read(filters);
+
+        assertThat(found(resuming)).containsExactly("car");
+        assertThat(sentOnEntry()).containsExactly("bus");
+    }
+
+    @Test
+    void shouldSendARestoredSubscriptionOnlyTheEntitiesThatEnterLater() throws InterruptedException {
+        lookups.follow(Set.of(SOUTH));
+        retainAndRead("car", "bus", "tram");
+        resolve(NORTH, "car");
+        resolve(NORTH, "bus");
+
+        lookups.follow(Set.of(SOUTH, NORTH));
+        advance();
+        resolve(NORTH, "tram");
+        // One poll returns records from before and after the end offsets.
+        filters.read();
+        filters.read();
+        read(filters);
+
+        assertThat(sentOnEntry()).containsExactly("tram");
+    }
+
+    @Test
     void shouldLoseNoLookupWhileKafkaIsDown() throws InterruptedException {
         retainAndRead("car");
         RetainedLookup lookup = submit(PLAIN, true);
@@ -270,7 +304,20 @@ class RetainedLookupsTest {
     private void resolve(NeighborhoodId neighborhood, String entity) {
         filters.unread.add(() -> {
             source.read.computeIfAbsent(neighborhood, first -> new HashSet<>()).add(entity);
+            if (source.followed.contains(neighborhood)) {
+                lookups.entered(neighborhood, Set.of(entity), FILTERS, filters.position);
+            }
         });
+    }
+
+    /**
+     * Returns the entities whose retained messages go to all subscriptions of a neighborhood that they have entered.
+     */
+    private List<String> sentOnEntry() {
+        return feed.due(each -> true, now).stream()
+                .filter(candidate -> !candidate.neighborhoods().isEmpty())
+                .map(candidate -> candidate.retained().key().entity())
+                .toList();
     }
 
     private void read(Log log) throws InterruptedException {
