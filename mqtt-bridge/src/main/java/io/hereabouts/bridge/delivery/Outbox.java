@@ -4,10 +4,8 @@ import io.hereabouts.bridge.event.Events;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.mqtt.DropReason;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -44,7 +42,7 @@ public final class Outbox {
     final Qos0Queue qos0;
     final CopyQueue waiting;
     final SendWindow window = new SendWindow();
-    final Deque<Placeholder> placeholders = new ArrayDeque<>(0);
+    final List<Placeholder> placeholders = new ArrayList<>(0);
     final Payloads payloads;
     final LossReport losses = new LossReport();
 
@@ -204,13 +202,12 @@ public final class Outbox {
 
     /** Returns whether a QoS 1 or 2 copy is queued and is not held back by a placeholder. */
     boolean hasNextWaiting() {
-        return waiting.size() > 0
-                && (placeholders.isEmpty() || waiting.headIndex < placeholders.element().waitingIndex);
+        return waiting.size() > 0 && (placeholders.isEmpty() || waiting.headIndex < placeholders.get(0).waitingIndex);
     }
 
     /** Returns whether a QoS 0 copy is queued and is not held back by a placeholder. */
     boolean hasNextQos0() {
-        return qos0.size() > 0 && (placeholders.isEmpty() || qos0.headIndex < placeholders.element().qos0Index);
+        return qos0.size() > 0 && (placeholders.isEmpty() || qos0.headIndex < placeholders.get(0).qos0Index);
     }
 
     /**
@@ -257,7 +254,7 @@ public final class Outbox {
                     && !hasNextWaiting()
                     && !hasNextQos0()
                     && window.nextDue() == null) {
-                placeholders.element().reachedHead();
+                placeholders.get(0).reachedHead();
             }
         }
         account();

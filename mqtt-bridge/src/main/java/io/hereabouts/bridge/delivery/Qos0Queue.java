@@ -2,6 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The FIFO queue of the QoS 0 copies that have yet to be sent to one client. These copies are never stored or loaded
@@ -10,8 +11,11 @@ import java.util.Deque;
  */
 final class Qos0Queue {
 
-    private final Deque<Copy> copies = new ArrayDeque<>(2);
     private final Payloads payloads;
+
+    /** Null until the first copy arrives, which saves memory for each idle session. */
+    private @Nullable Deque<Copy> copies;
+
     private long bytes;
 
     /** The index of the queue's head: incremented by {@link #remove}, and decremented by {@link #addFirst}. */
@@ -23,25 +27,25 @@ final class Qos0Queue {
 
     void add(Copy copy, Message message) {
         copy.message = message;
-        copies.add(copy);
+        copies().add(copy);
         charge(copy.ref.loadedBytes());
     }
 
     void addFirst(Copy copy, Message message) {
         copy.message = message;
-        copies.addFirst(copy);
+        copies().addFirst(copy);
         headIndex--;
         charge(copy.ref.loadedBytes());
     }
 
     /** Returns the oldest copy. The queue must not be empty. */
     Copy head() {
-        return copies.element();
+        return copies().element();
     }
 
     /** Removes and returns the {@link #head}, which keeps its payload. */
     Copy remove() {
-        Copy copy = copies.remove();
+        Copy copy = copies().remove();
         headIndex++;
         charge(-copy.ref.loadedBytes());
         return copy;
@@ -54,10 +58,17 @@ final class Qos0Queue {
 
     /** Returns whether the copy would take the queue over the limit, or over the memory that the user has left. */
     boolean overflowsWith(Copy copy, long maxBytes) {
-        return !copies.isEmpty() && bytes + copy.ref.loadedBytes() > Math.min(maxBytes, payloads.available());
+        return size() > 0 && bytes + copy.ref.loadedBytes() > Math.min(maxBytes, payloads.available());
     }
 
     int size() {
-        return copies.size();
+        return copies == null ? 0 : copies.size();
+    }
+
+    private Deque<Copy> copies() {
+        if (copies == null) {
+            copies = new ArrayDeque<>(2);
+        }
+        return copies;
     }
 }
