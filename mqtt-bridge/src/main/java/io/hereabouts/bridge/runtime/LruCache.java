@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A map that evicts the least recently used entries when their total weight exceeds a bound. Entries are weighed and
  * not counted, because clients choose the keys and could fill the memory with long names. Not thread-safe.
+ *
+ * <p>Callers rely on finding the entries that were added last, such as a geofence whose parsing has just been charged
+ * to a client. Caffeine does not promise that: when it is full, it rejects a new entry unless that has been used more
+ * often than an old entry.
  */
 public final class LruCache<K, V> {
 
