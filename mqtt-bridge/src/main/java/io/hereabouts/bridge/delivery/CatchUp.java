@@ -107,8 +107,6 @@ final class CatchUp {
     private @Nullable List<Routed> recent;
 
     /**
-     * Creates an instance without sessions.
-     *
      * @param consumed supplies the offset that the edge's consumer has reached in this edge's deliveries
      */
     CatchUp(

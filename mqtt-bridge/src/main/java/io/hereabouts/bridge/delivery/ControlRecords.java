@@ -51,8 +51,6 @@ public final class ControlRecords {
     private final Runnable interestsChanged;
 
     /**
-     * Creates the handler of an edge's control records.
-     *
      * @param interestsChanged runs after each batch that contained control records, because interests may have become
      *     active
      */

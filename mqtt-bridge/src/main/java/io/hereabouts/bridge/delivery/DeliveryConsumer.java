@@ -96,7 +96,6 @@ public final class DeliveryConsumer {
                 "hereabouts.edge.lag", () -> ConsumerLag.of(reader.consumer().metrics(), partition.topic()));
     }
 
-    /** Returns the position at which the consumer begins. */
     public DeliveryDispatcher.Start start() {
         return start;
     }

@@ -52,8 +52,6 @@ public final class FanOut {
     private final UserPropertyNames names;
 
     /**
-     * Creates the fan-out over an edge's subscriptions.
-     *
      * @param quotas limits the CPU time for each client's geofences and content filters
      */
     public FanOut(

@@ -94,7 +94,6 @@ public record Message(
         return new Message(key, EventTimeProperty.ensured(publication, names), hops, location, geofence);
     }
 
-    /** Returns the message as input for content filters. */
     public ContentFilter.Input content() {
         return new ContentFilter.Input(
                 publication.getTopic(),

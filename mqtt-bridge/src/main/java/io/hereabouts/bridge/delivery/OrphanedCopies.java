@@ -73,7 +73,6 @@ public final class OrphanedCopies {
         passNextBatch();
     }
 
-    /** Queues one copy of a shared subscription for another member. */
     void add(Copy copy) {
         unpaged.add(copy);
         if (unpaged.size() == CopyQueue.PAGE_SIZE) {

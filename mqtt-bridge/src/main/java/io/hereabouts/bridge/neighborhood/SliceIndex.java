@@ -54,7 +54,6 @@ final class SliceIndex {
     enum Reading {
         /** The consumer returns this record of {@code filters} for the first time. */
         FIRST,
-        /** The record is read again because {@link #readAgain} has requested it. */
         REQUESTED,
         /** The record has been read before, and was only fetched together with a requested one. */
         DUPLICATE

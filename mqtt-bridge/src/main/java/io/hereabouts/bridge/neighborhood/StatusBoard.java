@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  */
 final class StatusBoard {
 
-    /** Sends statuses to clients. */
     public interface Output {
         /**
          * Sends a status to one client.

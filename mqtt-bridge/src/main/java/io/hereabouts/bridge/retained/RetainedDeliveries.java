@@ -101,8 +101,6 @@ final class RetainedDeliveries {
     private long liveCount;
 
     /**
-     * Creates the merger for the subscriptions of an edge.
-     *
      * @param reader receives the lookup of each SUBSCRIBE, and completes it with the matching retained messages, on any
      *     thread
      */
@@ -216,7 +214,6 @@ final class RetainedDeliveries {
         return handles;
     }
 
-    /** Records that entities have left a neighborhood. */
     public void left(NeighborhoodId neighborhood, Collection<String> entities) {
         entities.forEach(entity -> live.left(neighborhood.handle(), entity));
     }

@@ -38,7 +38,6 @@ final class RetainedLookups {
 
     /** The reader of Kafka. Any method may throw an exception; the next {@link #advance} then repeats the step. */
     interface Source {
-        /** Fetches the end offsets of the Kafka topic {@code retained}. */
         Map<TopicPartition, Long> retainedEnds() throws InterruptedException;
 
         /** Fetches the end offsets of {@code retained}, and of {@code filters} if members have been followed. */

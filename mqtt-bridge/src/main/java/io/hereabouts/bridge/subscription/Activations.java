@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Activations implements SessionListener {
 
-    /** The limit on the memory of one client's subscriptions. */
     private static final long MAX_CLIENT_BYTES = 32L << 20;
 
     private static final String EDGE_FULL = "the edge's subscriptions would take more than "

@@ -172,7 +172,6 @@ public final class SubscriptionTable {
         return ofClient == null ? null : ofClient.get(key);
     }
 
-    /** Removes and returns the subscription with this key. */
     public @Nullable Subscription remove(Subscription.Key key) {
         Map<Subscription.Key, Subscription> ofClient = byClient.get(key.client());
         Subscription removed = ofClient == null ? null : ofClient.remove(key);
@@ -238,7 +237,6 @@ public final class SubscriptionTable {
         }
     }
 
-    /** Returns whether any subscription with this handle passes the test. */
     public boolean anyMatch(long handle, Predicate<Subscription> test) {
         SubscriptionsByFilter ofHandle = byHandle.get(handle);
         return ofHandle != null && ofHandle.all.stream().anyMatch(test);
@@ -394,7 +392,6 @@ public final class SubscriptionTable {
         return toStatuses.getOrDefault(client, Set.of());
     }
 
-    /** Returns the number of the client's subscriptions. */
     public int countOf(String client) {
         return byClient.getOrDefault(client, Map.of()).size();
     }
