@@ -60,8 +60,7 @@ final class ConnectionLocation {
         this.maxAge = maxAge;
         this.subscriptions = subscriptions;
         this.client = client;
-        this.last = fixed.map(LastLocation::pinned)
-                .orElse(subscriptions.table().locations().last(client.id()));
+        this.last = fixed.map(LastLocation::pinned).orElse(subscriptions.lastLocation(client.id()));
         if (reported != null) {
             last = LastLocation.after(last, reported, clock.millis());
         }

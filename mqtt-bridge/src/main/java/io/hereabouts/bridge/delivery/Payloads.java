@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * user's other clients.
  *
  * <p>A copy of QoS 1 or 2 keeps its payload only while the client keeps up. Otherwise only its {@link RecordRef} is
- * kept, and the payload is {@linkplain #load loaded} from Kafka again before the copy is sent. At most one load is under
- * way, however often the client reconnects. Owned by the edge loop.
+ * kept, and the payload is {@linkplain #load loaded} from Kafka again before the copy is sent. At most one load is
+ * under way, however often the client reconnects. Owned by the edge loop.
  */
 final class Payloads {
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps the queues of all outboxes within their limits, by choosing the copies to drop.
  *
  * <p>A queue for QoS 1 and 2 is limited by {@code edge.queue-messages}, and all such queues of one user by that user's
- * share of {@code edge.buffer-bytes}. A queue for QoS 0 is limited by {@code edge.queue-bytes}, and by the user's memory
- * for {@link Payloads}. An empty queue always takes a copy. Owned by the edge loop.
+ * share of {@code edge.buffer-bytes}. A queue for QoS 0 is limited by {@code edge.queue-bytes}, and by the user's
+ * memory for {@link Payloads}. An empty queue always takes a copy. Owned by the edge loop.
  */
 final class QueueLimits {
 
@@ -58,8 +58,8 @@ final class QueueLimits {
     }
 
     /**
-     * Makes space for a new copy of QoS 1 or 2 if the session's queue is at its limit of length or memory, by dropping either older
-     * copies or the new copy. Returns false if the new copy was dropped.
+     * Makes space for a new copy of QoS 1 or 2 if the session's queue is at its limit of length or memory, by dropping
+     * either older copies or the new copy. Returns false if the new copy was dropped.
      */
     boolean makeSpace(Outbox outbox, Copy copy, long now) {
         Copy oldest = outbox.waiting.peek();

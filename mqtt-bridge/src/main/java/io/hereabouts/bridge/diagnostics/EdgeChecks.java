@@ -37,6 +37,7 @@ final class EdgeChecks {
     private final Probe probe;
     private final SubscriptionTable table;
     private final FanOut fanOut;
+    private final Events events;
     private final Disclosure disclosure;
 
     /** The work that all {@link Reasons} of the request may spend on details, which takes about 0.3 s. */
@@ -46,6 +47,7 @@ final class EdgeChecks {
         this.probe = probe;
         this.table = table;
         this.fanOut = fanOut;
+        this.events = fanOut.events();
         this.disclosure = disclosure;
     }
 
@@ -107,10 +109,10 @@ final class EdgeChecks {
         }
         Location location = Objects.requireNonNull(probe.location());
         Fix fix = new Fix(Objects.toString(probe.entity(), ""), location, 0, now, now, /* isLive= */ true, 0);
-        Events.Preview preview = fanOut.events().preview(subscription, fix);
+        Events.Preview preview = events.preview(subscription, fix);
         if (!preview.events().isEmpty()) {
-            String events = preview.events().stream().map(Event::toString).collect(Collectors.joining(", "));
-            return Step.of(Check.EVENTS, true, "the message causes the event " + events);
+            String detected = preview.events().stream().map(Event::toString).collect(Collectors.joining(", "));
+            return Step.of(Check.EVENTS, true, "the message causes the event " + detected);
         }
         Detection detection = Objects.requireNonNull(subscription.constraint().detection());
         String thing = Objects.toString(probe.entity(), "its publisher");

@@ -6,7 +6,6 @@ import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.session.WrittenSession.Cursor;
-import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
@@ -137,11 +136,10 @@ final class SessionEncoder {
         }
         parts.forEach((part, value) -> addIfChanged(own.key(part), written.parts.put(part, value), value, out));
         if (hasCursor || hadCursor) {
+            LastLocation last = sessions.locations().last(own.client);
             out.add(new SessionLog.Entry(
                     own.key(SessionKey.CURSOR),
-                    hasCursor
-                            ? Framing.encode(cursor(own, session, queue, storedEvents, subscriptions.table()))
-                            : null));
+                    hasCursor ? Framing.encode(cursor(own, session, queue, storedEvents, last)) : null));
         }
         for (String part : unsubscribed) {
             if (written.subscriptions.remove(part) != null) {
@@ -186,9 +184,8 @@ final class SessionEncoder {
             @Nullable Session session,
             @Nullable StoredQueue queue,
             @Nullable StoredEvents events,
-            SubscriptionTable subscriptions) {
+            @Nullable LastLocation last) {
         boolean released = own.state() == SessionState.GONE;
-        LastLocation last = subscriptions.locations().last(own.client);
         StoredLocation location = last == null ? null : last.toRecord();
         if (session == null) {
             return new SessionCursor(0L, 0L, "", released, List.of(), location, null, null);

@@ -106,7 +106,10 @@ public final class SessionTransfer {
         StoredQueue queue = StoredOutbox.toResume(session.outbox, deliveries.position());
         events.retain(client, queue.getOffset(), deliveries.offsetOf(session.outbox));
         return Optional.of(new Snapshot(
-                own.claim.getUser(), SessionEncoder.cursor(own, session, queue, null, table), table.ofClient(client)));
+                own.claim.getUser(),
+                SessionEncoder.cursor(
+                        own, session, queue, null, table.locations().last(client)),
+                table.ofClient(client)));
     }
 
     /**

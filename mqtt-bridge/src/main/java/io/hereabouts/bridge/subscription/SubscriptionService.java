@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -69,6 +70,8 @@ public final class SubscriptionService {
     private final Interests interests;
     private final Subscriptions subscriptions;
     private final Activations activations;
+    private final SubscriptionTable table;
+    private final ClientLocations locations;
     private final Storage sessions;
     private final List<SubscriptionListener> listeners;
     private final RetainedSource retained;
@@ -95,6 +98,8 @@ public final class SubscriptionService {
         this.interests = interests;
         this.subscriptions = subscriptions;
         this.activations = activations;
+        this.table = subscriptions.table();
+        this.locations = table.locations();
         this.listeners = List.copyOf(listeners);
         // A change of region may take half of the publish timeout, so that it fails before the PUBLISH that moved the
         // client times out.
@@ -105,20 +110,19 @@ public final class SubscriptionService {
                 loop,
                 loop.clock(),
                 config.edgeSettings().publishTimeout().dividedBy(2));
-        SubscriptionTable table = subscriptions.table();
         loop.every(EdgeLoop.TICK, () -> activations.tick(loop.now()));
-        loop.every(EdgeLoop.TICK, () -> table.locations().expire(loop.now()).forEach(table::moved));
+        loop.every(EdgeLoop.TICK, () -> locations.expire(loop.now()).forEach(table::moved));
         loop.every(Peers.ROUND, this::storeLocations);
         loop.every(EdgeLoop.SWEEP, regions::retry);
         loop.every(EdgeLoop.SWEEP, () -> table.retainAreas(this::needsArea));
         metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", table::size);
-        metrics.sampledGauge(loop, "hereabouts.edge.located", table.locations()::size);
+        metrics.sampledGauge(loop, "hereabouts.edge.located", locations::size);
         metrics.sampledGauge(loop, "hereabouts.edge.subscription.bytes", table::bytes);
     }
 
-    /** Returns the active subscriptions. The table may be used only on the edge loop. */
-    public SubscriptionTable table() {
-        return subscriptions.table();
+    /** Returns null if the client has no location. Must be called on the edge loop. */
+    public @Nullable LastLocation lastLocation(String client) {
+        return locations.last(client);
     }
 
     /**
@@ -135,9 +139,9 @@ public final class SubscriptionService {
         if (!sessions.isCurrent(client, connection)) {
             return CompletableFuture.failedFuture(new CancellationException("the client has disconnected"));
         }
-        LastLocation before = table().locations().last(client);
-        table().locations().put(client, location, loop.now());
-        CompletableFuture<Void> active = regions.follow(table().moved(client));
+        LastLocation before = locations.last(client);
+        locations.put(client, location, loop.now());
+        CompletableFuture<Void> active = regions.follow(table.moved(client));
         if (Objects.equals(before, location) || !sessions.isPersistent(client)) {
             return active;
         }
@@ -171,7 +175,7 @@ public final class SubscriptionService {
     public void resolved(NeighborhoodId neighborhood, @Nullable Area area) {
         loop.assertInLoop();
         if (needsArea(neighborhood)) {
-            var unused = regions.follow(subscriptions.table().changed(neighborhood, area));
+            var unused = regions.follow(table.changed(neighborhood, area));
         }
     }
 
@@ -201,7 +205,7 @@ public final class SubscriptionService {
     private void subscribe(String client, long connection, SubscribeQueue.Request batch) {
         if (sessions.isCurrent(client, connection)) {
             Set<Subscription.Key> dollarFilters = new HashSet<>();
-            table().statusSubscriptionsOf(client).forEach(served -> dollarFilters.add(served.key()));
+            table.statusSubscriptionsOf(client).forEach(served -> dollarFilters.add(served.key()));
             List<Attempt> attempts = new ArrayList<>();
             batch.wanted().forEach(each -> attempts.add(beginWithinLimit(each, dollarFilters)));
             whenDecided(attempts, matches -> commit(client, attempts, matches, batch.suback()));
@@ -303,7 +307,7 @@ public final class SubscriptionService {
             List<CompletableFuture<Void>> beforeSuback,
             List<Runnable> afterSuback) {
         Subscription wanted = pending.wanted();
-        Subscription replaced = table().get(wanted.key());
+        Subscription replaced = table.get(wanted.key());
         if (!activations.commit(pending)) {
             return;
         }
@@ -312,7 +316,7 @@ public final class SubscriptionService {
             beforeSuback.add(regions.follow(List.of(wanted)));
         }
         Executor ifStillServed = task -> afterSuback.add(() -> {
-            Subscription served = table().get(wanted.key());
+            Subscription served = table.get(wanted.key());
             if (served != null
                     && served.options().equals(wanted.options())
                     && served.constraint().demandsSame(wanted.constraint())) {
@@ -334,7 +338,7 @@ public final class SubscriptionService {
         Attempt attempt = begin(served.with(wanted));
         CompletableFuture<Verdict> done = new CompletableFuture<>();
         whenDecided(List.of(attempt), matches -> {
-            if (!served.equals(table().get(served.key()))) {
+            if (!served.equals(table.get(served.key()))) {
                 activations.abort(Objects.requireNonNull(attempt.pending()), "the subscription has changed");
             }
             commit(served.client(), List.of(attempt), matches, verdicts -> done.complete(verdicts.get(0)));
@@ -363,7 +367,7 @@ public final class SubscriptionService {
             List<Subscription> removed = new ArrayList<>();
             if (sessions.isCurrent(client, connection)) {
                 for (String filter : topicFilters) {
-                    removed.addAll(subscriptions.remove(table().constrainedKeys(client, filter, names)));
+                    removed.addAll(subscriptions.remove(table.constrainedKeys(client, filter, names)));
                     if (names.isEmpty() || names.contains("") || SystemTopics.isStatus(filter)) {
                         removed.addAll(subscriptions.remove(plainKey(client, filter)));
                     }
