@@ -379,6 +379,7 @@ public final class Outboxes {
         waiting += moreWaiting;
     }
 
+    /** Returns the number of unacknowledged copies of all clients together. */
     public long inFlight() {
         return inFlight;
     }

@@ -18,8 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a lookup may search the retained messages, and of which neighborhoods the {@link RetainedReader} follows
- * the members.
+ * Decides when a lookup may search the retained messages. Also chooses the neighborhoods whose members the
+ * {@link RetainedReader} follows.
  *
  * <p>A lookup first waits until the Kafka topic {@code retained} has been read to its end, so that it finds every
  * acknowledged message. If the lookup needs the members of a neighborhood, it then waits for the end of {@code filters}

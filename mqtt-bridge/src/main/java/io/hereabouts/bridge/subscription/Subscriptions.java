@@ -107,7 +107,10 @@ public final class Subscriptions {
         return removed;
     }
 
-    /** Removes and returns the subscriptions of a session that has ended or moved. */
+    /**
+     * Removes and returns the subscriptions of a session that has ended or moved. Its pending subscriptions are aborted
+     * by {@link Activations#removed}.
+     */
     public List<Subscription> removeClient(String client) {
         List<Subscription> removed =
                 remove(table.ofClient(client).stream().map(Subscription::key).toList());
