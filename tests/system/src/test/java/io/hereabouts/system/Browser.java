@@ -16,6 +16,7 @@ import java.util.logging.Level;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
+import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
@@ -231,12 +232,17 @@ public final class Browser implements AutoCloseable {
                 (map.y + map.height / 2.0 - lat * PIXELS_PER_DEGREE));
     }
 
-    private static void eventually(ThrowingRunnable step) {
-        await().pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .atMost(Duration.ofSeconds(45))
-                .ignoreExceptionsInstanceOf(WebDriverException.class)
-                .untilAsserted(step);
+    private void eventually(ThrowingRunnable step) {
+        try {
+            await().pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofSeconds(45))
+                    .ignoreExceptionsInstanceOf(WebDriverException.class)
+                    .untilAsserted(step);
+        } catch (ConditionTimeoutException e) {
+            System.err.println("The page shows:\n" + text("body") + "\nThe browser has logged: " + errors());
+            throw e;
+        }
     }
 
     @Override

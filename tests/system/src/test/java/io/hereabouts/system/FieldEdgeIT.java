@@ -246,13 +246,13 @@ class FieldEdgeIT {
         FieldEdge gateway = stack.launch("large-gateway", overlay(one, other, stack.uplink()));
         FieldEdge peer = stack.launch("large-peer", overlay(other, one));
         awaitUplink(gateway, true);
-        String payload = "x".repeat(1_799_950);
-        MqttTestClient office = stack.subscriber(west, "large/up");
+        String payload = "x".repeat(1_799_944);
+        MqttTestClient office = stack.subscriber(west, "large/photo/up");
 
-        retain(stack.client(peer.port(), "camera"), "large/up", payload);
-        retain(office, "large/down", payload);
+        retain(stack.client(peer.port(), "camera"), "large/photo/up", payload);
+        retain(office, "large/photo/down", payload);
 
-        for (MqttTestClient each : List.of(office, stack.subscriber(peer.port(), "large/down"))) {
+        for (MqttTestClient each : List.of(office, stack.subscriber(peer.port(), "large/photo/down"))) {
             await().atMost(TIMEOUT).until(() -> each.payloads().equals(List.of(payload)));
         }
     }

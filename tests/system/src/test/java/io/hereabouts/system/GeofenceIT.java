@@ -425,6 +425,7 @@ class GeofenceIT {
         await().until(() -> after.payloads().contains("waited"));
         assertThat(after.payloads()).doesNotContain("outside");
         after.endSession();
+        retain(publisher, "");
     }
 
     @ParameterizedTest
