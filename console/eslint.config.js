@@ -11,6 +11,8 @@ export default [
         rules: {
             eqeqeq: ['error', 'always', { null: 'ignore' }],
             'no-var': 'error',
+            // These comments would switch the type checks off.
+            'no-warning-comments': ['error', { terms: ['ts-ignore', 'ts-nocheck', '{any}'], location: 'anywhere' }],
             'prefer-const': 'error',
         },
     },
