@@ -45,6 +45,7 @@
         <include>LICENSE</include>
         <include>*.md</include>
         <include>docs/**</include>
+        <include>deploy/docker/monitoring/**</include>
       </includes>
     </fileSet>
     <fileSet>

@@ -14,7 +14,7 @@ import picocli.CommandLine.Unmatched;
 @Command(
         name = "perf",
         description = {"Runs benchmarks and the chaos test.", "This command needs a checkout of the source code."},
-        footer = {"# In the directory of the checkout:", "hereabouts perf route scale"})
+        footer = {"# In a checkout, with its script ./hereabouts:", "hereabouts perf route scale"})
 final class PerfPlaceholder implements Callable<Integer> {
 
     @Unmatched
