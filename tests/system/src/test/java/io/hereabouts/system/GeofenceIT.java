@@ -425,7 +425,7 @@ class GeofenceIT {
         await().until(() -> after.payloads().contains("waited"));
         assertThat(after.payloads()).doesNotContain("outside");
         after.endSession();
-        retain(publisher, "");
+        retain(publisher, "", "entity", "e");
     }
 
     @ParameterizedTest
