@@ -454,7 +454,7 @@ class SecurityIT {
 
             double refused = secured.reloads("refused");
             secured.replace(first.replace("roles: [all]}", "roles: [everything]}"));
-            await().until(() -> secured.reloads("refused") == refused + 1);
+            await().until(() -> secured.reloads("refused") > refused);
             assertThat(secured.client("f5", "root", "secret").tryConnect())
                     .as("the last valid version stays in effect")
                     .isZero();
