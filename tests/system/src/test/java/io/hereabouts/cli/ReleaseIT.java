@@ -104,6 +104,12 @@ class ReleaseIT {
     }
 
     @Test
+    void shouldHaveTheAlertsThatItsGuidesReferTo() {
+        assertThat(home.resolve("deploy/docker/monitoring/prometheus/alerts.yml"))
+                .isNotEmptyFile();
+    }
+
+    @Test
     void shouldListEveryJarInTheSbom() throws Exception {
         JsonNode sbom =
                 new ObjectMapper().readTree(home.resolve("sbom.cdx.json").toFile());
