@@ -64,8 +64,13 @@ final class RetainedLookups {
         /** No message is retained, so no members are needed. */
         record Unused() implements MembersState {}
 
-        /** The followed neighborhoods may differ from those that are needed. */
-        record Outdated() implements MembersState {}
+        /**
+         * The followed neighborhoods may differ from those that are needed.
+         *
+         * @param neededSince when the first message was retained, if that has just happened; otherwise
+         *     {@link Long#MAX_VALUE}
+         */
+        record Outdated(long neededSince) implements MembersState {}
 
         /** The needed neighborhoods are followed, apart from those of new lookups. */
         record Current() implements MembersState {}
@@ -76,8 +81,9 @@ final class RetainedLookups {
          *
          * @param lookups the number of lookups at the head of {@link RetainedLookups#needMembers} that wait for this
          * @param added the neighborhoods that were not followed before
+         * @param neededSince as in {@link Outdated}
          */
-        record Loading(int lookups, Set<NeighborhoodId> added, Map<TopicPartition, Long> ends)
+        record Loading(int lookups, Set<NeighborhoodId> added, Map<TopicPartition, Long> ends, long neededSince)
                 implements MembersState {}
     }
 
@@ -101,7 +107,7 @@ final class RetainedLookups {
     private final Set<NeighborhoodId> followed = new HashSet<>();
     private Set<NeighborhoodId> subscribed = Set.of();
     private RetainedState retained = new RetainedState.Idle();
-    private MembersState members = new MembersState.Unused();
+    private MembersState members = new MembersState.Outdated(Long.MAX_VALUE);
 
     RetainedLookups(Source source, RetainedTable table, RetainedFeed feed, InstantSource clock, long graceMillis) {
         this.source = source;
@@ -185,9 +191,11 @@ final class RetainedLookups {
             return;
         }
         Set<NeighborhoodId> updated = update.getAndSet(null);
-        if (updated != null || members instanceof MembersState.Unused) {
-            subscribed = Objects.requireNonNullElse(updated, subscribed);
-            members = new MembersState.Outdated();
+        subscribed = Objects.requireNonNullElse(updated, subscribed);
+        if (members instanceof MembersState.Unused) {
+            members = new MembersState.Outdated(table.oldestAppendTime());
+        } else if (updated != null && members instanceof MembersState.Current) {
+            members = new MembersState.Outdated(Long.MAX_VALUE);
         }
         if (members instanceof MembersState.Outdated || !needMembers.isEmpty()) {
             members = followNeeded();
@@ -197,7 +205,9 @@ final class RetainedLookups {
     private MembersState followNeeded() throws InterruptedException {
         Set<NeighborhoodId> needed = new HashSet<>();
         needMembers.forEach(each -> each.lookup().neighborhoods().forEach(needed::add));
-        if (members instanceof MembersState.Outdated) {
+        long neededSince = Long.MAX_VALUE;
+        if (members instanceof MembersState.Outdated outdated) {
+            neededSince = outdated.neededSince();
             needed.addAll(subscribed);
             needed.addAll(feed.neighborhoods());
             needed.removeIf(neighborhood -> !neighborhood.hasMembers());
@@ -211,7 +221,7 @@ final class RetainedLookups {
         if (added.isEmpty() && needMembers.isEmpty()) {
             return new MembersState.Current();
         }
-        var loading = new MembersState.Loading(needMembers.size(), added, source.allEnds());
+        var loading = new MembersState.Loading(needMembers.size(), added, source.allEnds(), neededSince);
         followed.addAll(added);
         return loading;
     }
@@ -220,11 +230,18 @@ final class RetainedLookups {
      * Handles entities that the slice at this offset has added to a neighborhood. A slice that was written before the
      * reader began to follow the neighborhood is ignored, however late it is read. A resumed session may have received
      * the retained messages of these entities from its previous edge, or may be about to search for them.
+     *
+     * <p>The exception is a slice that was written after the first message was retained, and before the reader had read
+     * that message and begun to follow members. Nothing else would send the message to the existing subscriptions.
+     *
+     * @param writtenAt the timestamp of the slice's record
      */
-    void entered(NeighborhoodId neighborhood, Set<String> entities, TopicPartition partition, long offset) {
+    void entered(
+            NeighborhoodId neighborhood, Set<String> entities, TopicPartition partition, long offset, long writtenAt) {
         boolean isInitial = members instanceof MembersState.Loading loading
                 && loading.added().contains(neighborhood)
-                && offset < loading.ends().getOrDefault(partition, 0L);
+                && offset < loading.ends().getOrDefault(partition, 0L)
+                && writtenAt < loading.neededSince();
         if (!isInitial) {
             feed.entered(neighborhood, entities, clock.millis());
         }

@@ -216,7 +216,8 @@ final class RetainedReader {
             }
             if (!change.entered().isEmpty()) {
                 var partition = new TopicPartition(record.topic(), record.partition());
-                lookups.entered(change.neighborhood(), change.entered(), partition, record.offset());
+                lookups.entered(
+                        change.neighborhood(), change.entered(), partition, record.offset(), record.timestamp());
             }
         });
     }

@@ -261,6 +261,38 @@ class RetainedLookupsTest {
     }
 
     @Test
+    void shouldSendTheFirstRetainedMessageOfAnEntityThatEntersBeforeTheReaderHasReadIt() throws InterruptedException {
+        lookups.follow(Set.of(NORTH));
+        advance();
+        resolve(NORTH, "bus");
+        retain("bus");
+        retain("car");
+        now = RetainedRecord.APPENDED_AT + 1;
+        resolve(NORTH, "car");
+
+        retained.read();
+        read(retained);
+        read(filters);
+        read(filters);
+
+        assertThat(sentOnEntry()).containsExactly("car");
+    }
+
+    @Test
+    void shouldTakeNoMemberForAnEntryAfterARestart() throws InterruptedException {
+        retain("car");
+        retained.read();
+        now = RetainedRecord.APPENDED_AT + 1;
+        resolve(NORTH, "car");
+
+        lookups.follow(Set.of(NORTH));
+        advance();
+        read(filters);
+
+        assertThat(sentOnEntry()).isEmpty();
+    }
+
+    @Test
     void shouldLoseNoLookupWhileKafkaIsDown() throws InterruptedException {
         retainAndRead("car");
         RetainedLookup lookup = submit(PLAIN, true);
@@ -302,10 +334,11 @@ class RetainedLookupsTest {
 
     /** Appends a slice that adds an entity to a neighborhood. */
     private void resolve(NeighborhoodId neighborhood, String entity) {
+        long writtenAt = now;
         filters.unread.add(() -> {
             source.read.computeIfAbsent(neighborhood, first -> new HashSet<>()).add(entity);
             if (source.followed.contains(neighborhood)) {
-                lookups.entered(neighborhood, Set.of(entity), FILTERS, filters.position);
+                lookups.entered(neighborhood, Set.of(entity), FILTERS, filters.position, writtenAt);
             }
         });
     }

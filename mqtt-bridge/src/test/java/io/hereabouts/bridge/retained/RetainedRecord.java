@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 final class RetainedRecord {
 
+    static final long APPENDED_AT = 5_000;
+
     private RetainedRecord() {}
 
     static Publication publication(String topic, String payload, @Nullable Long expirySeconds) {
@@ -49,6 +51,6 @@ final class RetainedRecord {
     }
 
     static ConsumerRecord<byte[], byte[]> record(byte[] value) {
-        return ScriptedLog.record(new TopicPartition("retained", 0), 0, 5_000, new byte[0], value);
+        return ScriptedLog.record(new TopicPartition("retained", 0), 0, APPENDED_AT, new byte[0], value);
     }
 }
