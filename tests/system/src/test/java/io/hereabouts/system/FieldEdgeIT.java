@@ -539,7 +539,9 @@ class FieldEdgeIT {
         MqttTestClient second = stack.add(MqttTestClient.create(c.port(), "walker"));
         assertThat(second.resumeSession(HOUR)).isTrue();
         awaitInAnyOrder(second, all);
+        // Edge a must have heard of the move. Otherwise it takes c's claim for the newer one, and refuses the client.
         awaitRoute(atA, c, "pong-c");
+        awaitRoute(atC, a, "pong-a");
         MqttTestClient third = stack.add(MqttTestClient.create(a.port(), "walker"));
         assertThat(third.resumeSession(HOUR)).isTrue();
         assertThat(second.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x8E);
@@ -568,7 +570,8 @@ class FieldEdgeIT {
 
     /**
      * Waits until publications from the client reach the other field edge. This is needed because a SUBACK does not
-     * wait for the group. Links preserve order, so all earlier subscriptions have then propagated too.
+     * wait for the group. Links preserve order, so after a call for each direction, all earlier subscriptions and
+     * announcements have propagated too.
      */
     private void awaitRoute(MqttTestClient from, FieldEdge to, String topic) {
         MqttTestClient probe = stack.subscriber(to.port(), topic);
