@@ -89,15 +89,6 @@ public final class EmbeddedBroker implements AutoCloseable {
         return broker;
     }
 
-    /**
-     * Starts HiveMQ as an ordinary broker without the edge, as the baseline of benchmarks.
-     *
-     * @throws IllegalStateException if HiveMQ does not start
-     */
-    public static EmbeddedBroker plain(String host, int port) throws InterruptedException {
-        return start(Listeners.tcp(host, port), EdgeConfig.MAX_PACKET, channel -> {});
-    }
-
     private static EmbeddedBroker start(Listeners listeners, int maxPacket, Consumer<Channel> initializer)
             throws InterruptedException {
         HiveMqInternals.requireSupportedVersion();

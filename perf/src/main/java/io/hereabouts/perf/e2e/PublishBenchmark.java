@@ -10,6 +10,7 @@ import io.hereabouts.perf.harness.Target;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +24,7 @@ import picocli.CommandLine.Option;
         name = "publish",
         description = {
             "Measures the latency and throughput of publishing.",
-            "One client publishes, with and without an entity. The baseline is the same clients on HiveMQ"
-                    + " CE without Hereabouts."
+            "One client publishes, with and without an entity. The baseline is the same clients on Mosquitto."
         },
         footer = {"hereabouts perf e2e publish --qos 1", "hereabouts perf e2e publish --set router.threads=2"})
 final class PublishBenchmark extends Benchmark {
@@ -102,9 +102,9 @@ final class PublishBenchmark extends Benchmark {
             LoadCandidate noEntity,
             Result.Builder result)
             throws MeasurementException, InterruptedException {
-        MqttAddress broker = plainBroker == null ? fixture.plainBroker() : MqttAddress.parse(plainBroker);
+        MqttAddress broker = plainBroker == null ? fixture.mosquitto() : MqttAddress.parse(plainBroker);
         try (Load clients = Load.open(broker, plan("plain", world, false))) {
-            LoadCandidate plain = new LoadCandidate("plain", clients, fixture::plainCpu, 1);
+            LoadCandidate plain = new LoadCandidate("plain", clients, Optional::empty, 1);
             LoadCandidate.compare(List.of(withEntity, noEntity, plain), load, progress, result);
             if (load.rate == TARGET_RATE) {
                 result.target(Target.atMost(MAX_TIMES_PLAIN, withEntity.p50Ratio(plain)))

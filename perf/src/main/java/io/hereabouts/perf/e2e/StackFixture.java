@@ -13,7 +13,6 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
-import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -46,7 +45,6 @@ final class StackFixture implements AutoCloseable {
     private final Map<String, String> settings;
     private final Progress progress;
     private final MqttAddress edge;
-    private @Nullable ChildProcess plain;
     private @Nullable ChildProcess stack;
     private @Nullable Mosquitto mosquitto;
     private final boolean isExternal;
@@ -105,11 +103,6 @@ final class StackFixture implements AutoCloseable {
     /** Returns the CPU time of the stack's process, or empty if this fixture did not start the stack. */
     Optional<Duration> stackCpu() {
         return Optional.ofNullable(stack).map(ChildProcess::cpuTime);
-    }
-
-    /** Returns the CPU time of the process started by {@link #plainBroker}, or empty if there is none. */
-    Optional<Duration> plainCpu() {
-        return Optional.ofNullable(plain).map(ChildProcess::cpuTime);
     }
 
     /** Returns the stack's process. Call it only if this fixture started the stack. */
@@ -197,18 +190,14 @@ final class StackFixture implements AutoCloseable {
         return new MqttAddress(LOOPBACK, edge.port("mqtt"));
     }
 
-    /** Starts HiveMQ CE without Hereabouts as a baseline, and returns its address. It keeps its sessions in memory. */
-    MqttAddress plainBroker() throws MeasurementException, InterruptedException {
-        progress.line("starting a plain broker");
-        int port = Ports.free();
-        plain = keep(Processes.plainBroker(port));
-        return new MqttAddress(LOOPBACK, port);
-    }
-
     /** Returns the address of a Mosquitto broker, which the first call starts. */
-    MqttAddress mosquitto() throws IOException, InterruptedException {
+    MqttAddress mosquitto() throws MeasurementException, InterruptedException {
         if (mosquitto == null) {
-            mosquitto = Mosquitto.start(directory.path());
+            try {
+                mosquitto = Mosquitto.start(directory.path());
+            } catch (IOException e) {
+                throw new MeasurementException("cannot start Mosquitto", e);
+            }
         }
         return mosquitto.address();
     }

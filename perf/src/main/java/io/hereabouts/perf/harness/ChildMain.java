@@ -1,6 +1,5 @@
 package io.hereabouts.perf.harness;
 
-import io.hereabouts.bridge.hivemq.EmbeddedBroker;
 import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.cli.launcher.EmbeddedStack;
@@ -31,9 +30,6 @@ public final class ChildMain {
     /** A Kafka broker. The further arguments are its directory, its port (0 for any), and its settings. */
     static final String KAFKA = "kafka";
 
-    /** HiveMQ CE without Hereabouts. The further argument is its port. */
-    static final String PLAIN = "plain";
-
     /**
      * The stack of {@code hereabouts up} without the console, and with a tracker only if {@code tracker.file} is set,
      * so that a benchmark can tell what the tracker costs. The further arguments are its settings.
@@ -52,7 +48,6 @@ public final class ChildMain {
         try {
             switch (args[0]) {
                 case KAFKA -> kafka(arguments);
-                case PLAIN -> plain(Integer.parseInt(arguments.get(0)));
                 case STACK -> stack(ParentProcess.parseSettings(arguments));
                 default ->
                     System.exit(Hereabouts.commandLine().setOut(new ReadyLine()).execute(args));
@@ -81,11 +76,6 @@ public final class ChildMain {
                 Integer.parseInt(arguments.get(1)),
                 settings -> settings.putAll(ParentProcess.parseSettings(arguments.subList(2, arguments.size()))));
         ready(Map.of("kafka", kafka.bootstrapServers()), kafka::close);
-    }
-
-    private static void plain(int port) throws InterruptedException {
-        EmbeddedBroker broker = EmbeddedBroker.plain("127.0.0.1", port);
-        ready(Map.of("mqtt", port), broker::close);
     }
 
     private static void stack(Map<String, String> given) throws Exception {

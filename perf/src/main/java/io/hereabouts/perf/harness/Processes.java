@@ -51,14 +51,6 @@ public final class Processes {
         return startIsolated(small(name).arguments(setOptions(settings)));
     }
 
-    /**
-     * Starts HiveMQ CE without Hereabouts on this port. It is configured like the HiveMQ in an edge, and stores its
-     * data in memory.
-     */
-    public static ChildProcess plainBroker(int port) throws MeasurementException, InterruptedException {
-        return startIsolated(measured(ChildMain.PLAIN).arguments(port));
-    }
-
     /** Starts a whole stack in one JVM: Kafka, a resolver, a router and an edge. */
     public static ChildProcess stack(Map<String, String> settings) throws MeasurementException, InterruptedException {
         return startIsolated(measured(ChildMain.STACK).settings(settings));
