@@ -62,7 +62,8 @@ class PerfCommandTest {
                 "e2e subscribe --subscriptions 0 --entities 1001|--subscriptions is 0&--entities is 1001",
                 "e2e publish --kafka 127.0.0.1:9092|--kafka and --mqtt belong together",
                 "e2e publish --mqtt 127.0.0.1:1883|--kafka and --mqtt belong together",
-                "e2e publish --plain nowhere|'nowhere' is not an address such as localhost:1883",
+                "e2e publish --baseline h:1|--baseline number 1 is not a URL of the form mqtt://[user:password@]host",
+                "e2e subscribe --baseline mqtt://h:1 --baseline mqtt://u:p@h:1|--baseline names h:1 twice",
                 "papers mapping --entities 0 --neighborhoods 0|--entities is 0, expected 1 to&--neighborhoods is 0",
                 "papers mapping --postgis mysql://h/d?password=x|--postgis is 'mysql://h/d', expected jdbc:postgresql:",
                 "papers mapping --postgis jdbc:postgresql://h|--postgis is 'jdbc:postgresql://h', expected",
@@ -88,6 +89,20 @@ class PerfCommandTest {
         assertThat(err.toString())
                 .contains("cannot create a database on 127.0.0.1:1")
                 .doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "publish --baseline mqtt://u:secret@127.0.0.1:1, 1, --baseline: cannot connect to 127.0.0.1:1",
+        "connections --baseline mqtt://u:secret@127.0.0.1:1, 1, --baseline: cannot connect to 127.0.0.1:1",
+        "publish --baseline mqtt://u:secret, 2, --baseline number 1 is not a URL",
+        "publish --baseline mqtt://u:secret%@h:1, 2, --baseline number 1 is not a URL",
+        "publish --baseline mqtt://h:1 --baseline mqtts://u:secret@h:2, 2, --baseline number 2 is not a URL",
+    })
+    void shouldRejectABaselineWithoutShowingItsPassword(String arguments, int exitCode, String problem) {
+        assertThat(perf("e2e " + arguments)).isEqualTo(exitCode);
+
+        assertThat(err.toString()).hasLineCount(1).contains(problem).doesNotContain("secret");
     }
 
     @Test

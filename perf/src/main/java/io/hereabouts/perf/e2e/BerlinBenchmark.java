@@ -72,10 +72,10 @@ final class BerlinBenchmark extends Benchmark {
             progress.line("warm-up: " + warmUp + " s");
             rounds.add(load.atFullSpeed(WARM_UP_WINDOW, Duration.ofSeconds(warmUp)));
             progress.line(berlin.rate() + " publications per second: " + seconds + " s");
-            Duration stackBefore = fixture.stackCpu().orElseThrow();
+            Duration stackBefore = fixture.edge().cpuTime().get().orElseThrow();
             Duration generatorBefore = generatorCpu();
             Round round = load.atRateInTicks(berlin.rate(), Duration.ofSeconds(seconds), TICK);
-            Duration stack = fixture.stackCpu().orElseThrow().minus(stackBefore);
+            Duration stack = fixture.edge().cpuTime().get().orElseThrow().minus(stackBefore);
             Duration generator = generatorCpu().minus(generatorBefore);
             rounds.add(round);
             load.invariants("stack", rounds, result);

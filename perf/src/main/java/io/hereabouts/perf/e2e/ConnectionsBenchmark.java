@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Measures an edge with many connected devices.",
             "The cases cover CPU time, many publishers, overload, subscribing, failover and stored sessions."
-                    + " The baselines are Mosquitto and the same stack under a lighter load."
+                    + " The cases publishers and subscribe compare with Mosquitto and with each --baseline."
         },
         footer = "hereabouts perf e2e connections failover --devices 1000")
 final class ConnectionsBenchmark extends Benchmark {
@@ -59,6 +59,9 @@ final class ConnectionsBenchmark extends Benchmark {
 
     @Mixin
     private StackOptions stack;
+
+    @Mixin
+    private BaselineOptions baselineOptions;
 
     @Mixin
     private LoadOptions load = new LoadOptions(1_000, 30, 4_000, 100).withSeconds(4);
@@ -98,6 +101,10 @@ final class ConnectionsBenchmark extends Benchmark {
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        if (cases.contains(Case.PUBLISHERS) || cases.contains(Case.SUBSCRIBE)) {
+            // An unusable baseline ends the run now, and not after minutes of other cases.
+            baselineOptions.open().close();
+        }
         Figures figures = new Figures(result, progress);
         if (!Set.of(Case.SESSIONS).containsAll(cases)) {
             measureSharedStack(figures);
@@ -117,10 +124,18 @@ final class ConnectionsBenchmark extends Benchmark {
             RateCases rates = new RateCases(fixture, load, publishers, figures);
             CrowdCases crowds = new CrowdCases(fixture, load, figures);
             run(Case.CPU, result, rates::cpu);
-            run(Case.PUBLISHERS, result, rates::publishers);
+            run(Case.PUBLISHERS, result, () -> {
+                try (Baselines baselines = baselineOptions.open()) {
+                    rates.publishers(baselines);
+                }
+            });
             run(Case.OVERLOAD, result, () -> new OverloadCase(fixture, load, figures)
                     .run(publishers, overloadQos, Duration.ofSeconds(overloadSeconds)));
-            run(Case.SUBSCRIBE, result, () -> crowds.subscribe(devices));
+            run(Case.SUBSCRIBE, result, () -> {
+                try (Baselines baselines = baselineOptions.open()) {
+                    crowds.subscribe(devices, baselines);
+                }
+            });
             run(Case.FAILOVER, result, () -> crowds.failover(devices));
         }
     }

@@ -1,6 +1,5 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -54,14 +53,14 @@ final class Crowd implements AutoCloseable {
      *
      * @param listener receives the messages of all devices
      */
-    Crowd(MqttAddress broker, int size, LoadClient.Listener listener) throws IOException {
+    Crowd(Broker broker, int size, LoadClient.Listener listener) throws IOException {
         this.clients = LoadClients.of(broker);
         this.listener = listener;
         this.devices = new LoadClient[size];
     }
 
     /** Creates a crowd whose devices are not connected yet, and which ignores all messages. */
-    Crowd(MqttAddress broker, int size) throws IOException {
+    Crowd(Broker broker, int size) throws IOException {
         this(broker, size, new LoadClient.Listener() {
             @Override
             public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {}

@@ -1,11 +1,11 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.ProcessUsage;
 import io.hereabouts.testkit.process.ChildProcess;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The cases of {@link ConnectionsBenchmark} in which many devices connect or subscribe. Not thread-safe. */
@@ -13,8 +13,8 @@ final class CrowdCases {
     private static final int PUBLISHERS = 16;
 
     /**
-     * The number of concurrent connects to Mosquitto. Its listen backlog is 100, and a connection that exceeds the
-     * backlog is delayed by a second.
+     * The number of concurrent connects before subscribing. Mosquitto's listen backlog is 100, and a connection that
+     * exceeds the backlog is delayed by a second.
      */
     private static final int CONNECTS_WITHIN_BACKLOG = 90;
 
@@ -31,20 +31,29 @@ final class CrowdCases {
         this.figures = figures;
     }
 
-    /** Measures SUBACKs per second when each device subscribes to its own topic filter. The baseline is Mosquitto. */
-    void subscribe(int devices) throws IOException, MeasurementException, InterruptedException {
-        Measurement baseline =
-                figures.add("subscribe: Mosquitto", subscribeAt(stack.mosquitto(), devices, CONNECTS_WITHIN_BACKLOG));
-        subscribeAt(stack.edge(), warmUp(devices), Crowd.WINDOW);
-        Measurement rate = figures.add("subscribe: stack", subscribeAt(stack.edge(), devices, Crowd.WINDOW));
-        figures.atLeast(0.1, "subscribe: stack ÷ Mosquitto", rate, baseline);
+    /**
+     * Measures SUBACKs per second when each device subscribes to its own topic filter, on the stack and on each
+     * baseline.
+     */
+    void subscribe(int devices, Baselines baselines) throws IOException, InterruptedException {
+        // The stack is warmed up last and measured first, because only the stack can be watched until it has removed
+        // the subscriptions of its previous crowd. The baselines get that time to remove theirs.
+        for (Broker broker : baselines.all()) {
+            subscribeAt(broker, warmUp(devices));
+        }
+        subscribeAt(stack.edge(), warmUp(devices));
+        Measurement rate = figures.add("subscribe: stack", subscribeAt(stack.edge(), devices));
+        List<Measurement> rates = new ArrayList<>();
+        for (Broker broker : baselines.all()) {
+            rates.add(figures.add("subscribe: " + broker.name(), subscribeAt(broker, devices)));
+        }
+        figures.compare("subscribe", rate, baselines, rates, 0.1);
     }
 
-    private Crowd.Timing subscribeAt(MqttAddress broker, int devices, int concurrentConnects)
-            throws IOException, InterruptedException {
+    private Crowd.Timing subscribeAt(Broker broker, int devices) throws IOException, InterruptedException {
         String prefix = RunId.random().prefix() + "/";
         try (Crowd crowd = new Crowd(broker, devices)) {
-            crowd.connect(concurrentConnects, number -> Crowd.device(prefix + number));
+            crowd.connect(CONNECTS_WITHIN_BACKLOG, number -> Crowd.device(prefix + number));
             stack.awaitIdle();
             return crowd.subscribe(number -> prefix + number);
         }
@@ -87,7 +96,7 @@ final class CrowdCases {
 
     private static void createSessions(ChildProcess edge, String prefix, int devices)
             throws IOException, InterruptedException {
-        try (Crowd crowd = new Crowd(StackFixture.address(edge), devices)) {
+        try (Crowd crowd = new Crowd(StackFixture.broker(edge), devices)) {
             crowd.connect(Crowd.WINDOW, number -> Crowd.device(prefix + number));
             crowd.subscribe(number -> prefix + number);
             crowd.goOffline();

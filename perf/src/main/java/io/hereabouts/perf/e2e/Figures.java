@@ -37,6 +37,22 @@ record Figures(Result.Builder result, Progress progress) {
     }
 
     /**
+     * Adds the ratio of the stack's rate to each baseline's rate, and the target that the ratio to Mosquitto is at
+     * least {@code limit}.
+     *
+     * @param rates the rates of the baselines, in the order of {@link Baselines#all}
+     */
+    void compare(String title, Measurement stack, Baselines baselines, List<Measurement> rates, double limit) {
+        List<String> names = baselines.all().stream()
+                .map(broker -> title + ": stack ÷ " + broker.name())
+                .toList();
+        atLeast(limit, names.get(0), stack, rates.get(0));
+        for (int b = 1; b < names.size(); b++) {
+            add(Measurement.ratio(names.get(b), stack, rates.get(b)), "");
+        }
+    }
+
+    /**
      * Adds the figure candidate ÷ baseline, and the target that it is at least {@code limit}. Targets are upper limits,
      * so the target is recorded for the inverse ratio.
      */

@@ -2,7 +2,6 @@ package io.hereabouts.perf.e2e;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
@@ -83,7 +82,7 @@ final class FleetLoad implements AutoCloseable {
      * @param name the first level of the topic names and entity ids, as in {@code name/7}
      * @param window the maximum number of fixes in flight, counted from the oldest incomplete fix
      */
-    FleetLoad(MqttAddress edge, String name, Mode mode, Fleet fleet, int window) throws IOException {
+    FleetLoad(Broker edge, String name, Mode mode, Fleet fleet, int window) throws IOException {
         this.name = name;
         this.mode = mode;
         this.fleet = fleet;

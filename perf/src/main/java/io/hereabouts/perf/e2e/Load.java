@@ -1,6 +1,5 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
@@ -183,7 +182,7 @@ final class Load implements AutoCloseable {
     }
 
     /** Connects the plan's clients and creates their subscriptions. The messages of this load have no location. */
-    static Load open(MqttAddress broker, Plan plan) throws MeasurementException, InterruptedException {
+    static Load open(Broker broker, Plan plan) throws MeasurementException, InterruptedException {
         return open(broker, plan, entity -> null);
     }
 
@@ -192,7 +191,7 @@ final class Load implements AutoCloseable {
      *
      * @param places maps the index of an entity to the location of its messages, or to null for no location
      */
-    static Load open(MqttAddress broker, Plan plan, IntFunction<@Nullable Location> places)
+    static Load open(Broker broker, Plan plan, IntFunction<@Nullable Location> places)
             throws MeasurementException, InterruptedException {
         try {
             Load load = new Load(plan, LoadClients.of(broker));
@@ -205,7 +204,7 @@ final class Load implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw new MeasurementException("cannot connect and subscribe at " + broker, e);
+            throw new MeasurementException("cannot connect and subscribe at " + broker.address(), e);
         }
     }
 

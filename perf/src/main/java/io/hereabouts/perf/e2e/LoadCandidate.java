@@ -70,12 +70,16 @@ final class LoadCandidate {
             each.values.keySet().forEach(figure -> result.figure(each.measurement(figure)));
             each.load.invariants(each.name, each.rounds, result);
         }
-        LoadCandidate first = candidates.get(0);
-        for (LoadCandidate other : candidates.subList(1, candidates.size())) {
-            first.values.keySet().stream()
-                    .filter(other.values::containsKey)
-                    .forEach(figure -> result.figure(first.ratio(figure, other)));
-        }
+        candidates
+                .subList(1, candidates.size())
+                .forEach(other -> candidates.get(0).addRatios(other, result));
+    }
+
+    /** Adds the ratio of this candidate to the other candidate for each figure that both have. */
+    void addRatios(LoadCandidate other, Result.Builder result) {
+        values.keySet().stream()
+                .filter(other.values::containsKey)
+                .forEach(figure -> result.figure(ratio(figure, other)));
     }
 
     /** Runs one round at a fixed rate, records its latencies, and returns a summary for the progress output. */

@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A minimal MQTT 5 client for load generation, for QoS 0 and 1. A client library needs as much CPU time per message as
@@ -49,6 +50,7 @@ final class LoadClient {
     }
 
     private final SocketChannel channel;
+    private final Broker.@Nullable Login login;
     private final Listener listener;
     private final CompletableFuture<Integer> connack = new CompletableFuture<>();
     private final Map<Integer, CompletableFuture<Integer>> subacks = new ConcurrentHashMap<>();
@@ -62,9 +64,11 @@ final class LoadClient {
      * Creates a client that has not sent its CONNECT yet.
      *
      * @param channel a connected, non-blocking channel to the broker
+     * @param login the credentials, or null for an anonymous client
      */
-    LoadClient(SocketChannel channel, Listener listener) {
+    LoadClient(SocketChannel channel, Broker.@Nullable Login login, Listener listener) {
         this.channel = channel;
+        this.login = login;
         this.listener = listener;
     }
 
@@ -75,7 +79,7 @@ final class LoadClient {
 
     /** Sends the CONNECT, and returns a future for the reason code of the CONNACK. A refusal closes the connection. */
     CompletableFuture<Integer> connectAsync(PacketWriter.Connect connect) throws IOException {
-        new PacketWriter(SMALL_PACKET_BYTES).connect(channel, connect).flush();
+        new PacketWriter(SMALL_PACKET_BYTES).connect(channel, connect, login).flush();
         return connack;
     }
 

@@ -1,6 +1,5 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -34,20 +33,23 @@ final class LoadClients implements AutoCloseable {
     private static final int CLIENTS_PER_ADDRESS = 12_000;
 
     private final InetSocketAddress broker;
+    private final Broker.@Nullable Login login;
     private final Selector selector;
     private final Queue<LoadClient> clients = new ConcurrentLinkedQueue<>();
     private final AtomicInteger opened = new AtomicInteger();
     private volatile @Nullable Thread waiting;
     private volatile @Nullable Exception failure;
 
-    private LoadClients(InetSocketAddress broker, Selector selector) {
-        this.broker = broker;
+    private LoadClients(Broker broker, Selector selector) {
+        this.broker =
+                new InetSocketAddress(broker.address().host(), broker.address().port());
+        this.login = broker.login();
         this.selector = selector;
     }
 
     /** Creates an empty group and starts its reader thread. */
-    static LoadClients of(MqttAddress broker) throws IOException {
-        LoadClients clients = new LoadClients(new InetSocketAddress(broker.host(), broker.port()), Selector.open());
+    static LoadClients of(Broker broker) throws IOException {
+        LoadClients clients = new LoadClients(broker, Selector.open());
         Thread reader = new Thread(clients::read, "perf-load-reader");
         reader.setDaemon(true);
         reader.start();
@@ -65,7 +67,7 @@ final class LoadClients implements AutoCloseable {
     /** Adds a client by opening its TCP connection, without sending a CONNECT. */
     LoadClient open(LoadClient.Listener listener) throws IOException {
         SocketChannel channel = SocketChannel.open();
-        LoadClient client = new LoadClient(channel, listener);
+        LoadClient client = new LoadClient(channel, login, listener);
         try {
             int address = opened.getAndIncrement() / CLIENTS_PER_ADDRESS;
             if (address > 0 && broker.getAddress().isLoopbackAddress()) {

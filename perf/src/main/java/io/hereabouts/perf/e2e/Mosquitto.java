@@ -1,12 +1,15 @@
 package io.hereabouts.perf.e2e;
 
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.TempDirectory;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -14,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * A running process of the Mosquitto broker that is installed on this machine, used as a baseline. It listens on the
  * loopback address and runs without persistence.
  */
-record Mosquitto(Process process, MqttAddress address) implements AutoCloseable {
+record Mosquitto(Process process, Broker broker) implements AutoCloseable {
     /** The location of the broker on Debian, which is outside the PATH of ordinary users. */
     private static final Path DEBIAN_PROGRAM = Path.of("/usr/sbin/mosquitto");
 
@@ -23,40 +26,56 @@ record Mosquitto(Process process, MqttAddress address) implements AutoCloseable 
     /**
      * Starts the broker, and waits up to 10 s until it listens.
      *
-     * @param directory the directory into which the configuration file is written
+     * @param authentication the lines of {@code mosquitto.conf} that say which clients may connect
+     * @throws MeasurementException if Mosquitto is not installed, or does not start
      */
-    static Mosquitto start(Path directory) throws IOException, InterruptedException {
+    static Mosquitto start(String... authentication) throws MeasurementException, InterruptedException {
         MqttAddress address = new MqttAddress("127.0.0.1", Ports.free());
-        Path configuration = Files.write(
-                directory.resolve("mosquitto.conf"),
-                List.of(
-                        "listener " + address.port() + " " + address.host(),
-                        "allow_anonymous true",
-                        "max_queued_messages 1000000",
-                        "log_type error"));
+        List<String> configuration = new ArrayList<>(List.of(
+                "listener " + address.port() + " " + address.host(),
+                // This is the Receive Maximum of an edge. The default of 20 would limit the rate at QoS 1.
+                "max_inflight_messages 1000",
+                "max_queued_messages 1000000",
+                "log_type error"));
+        configuration.addAll(List.of(authentication));
+        try (TempDirectory directory = TempDirectory.create()) {
+            Process process = launch(Files.write(directory.path().resolve("mosquitto.conf"), configuration));
+            Mosquitto mosquitto = new Mosquitto(process, new Broker("Mosquitto", address, null, () -> process.info()
+                    .totalCpuDuration()));
+            try {
+                mosquitto.awaitListening();
+                return mosquitto;
+            } catch (IOException | InterruptedException e) {
+                mosquitto.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw new MeasurementException("cannot start Mosquitto", e);
+        }
+    }
+
+    private static Process launch(Path configuration) throws MeasurementException {
         String program = Files.isExecutable(DEBIAN_PROGRAM) ? DEBIAN_PROGRAM.toString() : "mosquitto";
-        Mosquitto broker = new Mosquitto(
-                new ProcessBuilder(program, "-c", configuration.toString())
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start(),
-                address);
         try {
-            broker.awaitListening();
-            return broker;
-        } catch (IOException | InterruptedException e) {
-            broker.close();
-            throw e;
+            return new ProcessBuilder(program, "-c", configuration.toString())
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+        } catch (IOException e) {
+            throw new MeasurementException(
+                    "this benchmark compares with Mosquitto; install it (apt-get install mosquitto, or brew install"
+                            + " mosquitto) and put it on the PATH",
+                    e);
         }
     }
 
     private void awaitListening() throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                new Socket(InetAddress.getLoopbackAddress(), address.port()).close();
+                new Socket(InetAddress.getLoopbackAddress(), broker.address().port()).close();
                 return;
             } catch (IOException e) {
                 if (attempt == ATTEMPTS || process.waitFor(50, TimeUnit.MILLISECONDS)) {
-                    throw new IOException("Mosquitto does not listen at " + address, e);
+                    throw new IOException("it does not listen at " + broker.address(), e);
                 }
             }
         }

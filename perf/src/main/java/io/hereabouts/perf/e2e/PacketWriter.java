@@ -19,6 +19,7 @@ final class PacketWriter {
     private static final int FIXED_HEADER_BYTES = 5;
     private static final int CLEAN_START = 0x02;
     private static final int WILL_AT_QOS_1 = 0x0C;
+    private static final int USER_NAME_AND_PASSWORD = 0xC0;
     private static final int USER_PROPERTY = 0x26;
     private static final byte SESSION_EXPIRY_INTERVAL = 0x11;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -75,9 +76,11 @@ final class PacketWriter {
      */
     record Connect(String clientId, boolean cleanStart, int expirySeconds, @Nullable String willTopic) {}
 
-    PacketWriter connect(SocketChannel to, Connect connect) throws IOException {
+    PacketWriter connect(SocketChannel to, Connect connect, Broker.@Nullable Login login) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        int flags = (connect.cleanStart() ? CLEAN_START : 0) | (connect.willTopic() == null ? 0 : WILL_AT_QOS_1);
+        int flags = (connect.cleanStart() ? CLEAN_START : 0)
+                | (connect.willTopic() == null ? 0 : WILL_AT_QOS_1)
+                | (login == null ? 0 : USER_NAME_AND_PASSWORD);
         byte[] expiry = ByteBuffer.allocate(5)
                 .put(SESSION_EXPIRY_INTERVAL)
                 .putInt(connect.expirySeconds())
@@ -90,6 +93,10 @@ final class PacketWriter {
             body.writeBytes(userProperties());
             body.writeBytes(string(connect.willTopic()));
             body.writeBytes(string(connect.clientId()));
+        }
+        if (login != null) {
+            body.writeBytes(string(login.user()));
+            body.writeBytes(string(login.password()));
         }
         begin(to, 0x10, body.size()).put(body.toByteArray());
         return this;

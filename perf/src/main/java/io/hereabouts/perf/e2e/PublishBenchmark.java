@@ -1,17 +1,14 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.Target;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,18 +21,23 @@ import picocli.CommandLine.Option;
         name = "publish",
         description = {
             "Measures the latency and throughput of publishing.",
-            "One client publishes, with and without an entity. The baseline is the same clients on Mosquitto."
+            "One client publishes, with and without an entity. The baselines are plain messages on Mosquitto"
+                    + " and on each --baseline."
         },
-        footer = {"hereabouts perf e2e publish --qos 1", "hereabouts perf e2e publish --set router.threads=2"})
+        footer = {
+            "hereabouts perf e2e publish --qos 1",
+            "hereabouts perf e2e publish --baseline mqtt://localhost:1884",
+            "hereabouts perf e2e publish --set router.threads=2"
+        })
 final class PublishBenchmark extends Benchmark {
-    private static final double MAX_TIMES_PLAIN = 4;
+    private static final double MAX_TIMES_MOSQUITTO = 4;
     private static final double MAX_MILLIS = 3;
     private static final int TARGET_RATE = 1_000;
     private static final double MIN_SHARE_WITHOUT_ENTITY = 0.8;
 
     /**
      * The throughput target for one combination of QoS and number of subscribers. {@code floor} is the required
-     * fraction of the plain broker's throughput, and {@code aim} is the desired fraction.
+     * fraction of Mosquitto's throughput, and {@code aim} is the desired fraction.
      */
     private record Share(int qos, int subscribers, double floor, double aim) {}
 
@@ -48,8 +50,8 @@ final class PublishBenchmark extends Benchmark {
     @Mixin
     private LoadOptions load = new LoadOptions(TARGET_RATE, 120, 4_000, 100);
 
-    @Option(names = "--plain", paramLabel = "HOST:PORT", description = "a running broker without Hereabouts")
-    private @Nullable String plainBroker;
+    @Mixin
+    private BaselineOptions baselineOptions;
 
     @Option(
             names = {"-q", "--qos"},
@@ -68,26 +70,27 @@ final class PublishBenchmark extends Benchmark {
     private final RunId run = RunId.random();
 
     @Override
-    protected Map<String, String> parameters() {
-        return plainBroker == null
-                ? Map.of()
-                : Map.of("plain", MqttAddress.parse(plainBroker).toString());
-    }
-
-    @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
-        try (StackFixture fixture = StackFixture.open(stack, progress);
+        try (Baselines baselines = baselineOptions.open();
+                StackFixture fixture = StackFixture.open(stack, progress);
                 TinyWorld world = addWorld(fixture);
-                Load entityLoad = open(fixture.edge(), world, true);
-                Load plainLoad = open(fixture.edge(), world, false)) {
-            LoadCandidate withEntity = new LoadCandidate("stack", entityLoad, fixture::stackCpu, 2);
-            LoadCandidate noEntity = new LoadCandidate("no entity", plainLoad, fixture::stackCpu, 2);
-            if (fixture.isExternal() && plainBroker == null) {
-                LoadCandidate.compare(List.of(withEntity, noEntity), load, progress, result);
-                result.note("no plain broker was named, so all messages are on the stack's own edge");
-            } else {
-                compareWithPlainBroker(fixture, world, withEntity, noEntity, result);
+                Loads loads = new Loads()) {
+            Broker edge = fixture.edge();
+            LoadCandidate withEntity =
+                    new LoadCandidate("stack", loads.open(edge, plan("spatial", world, true)), edge.cpuTime(), 2);
+            LoadCandidate noEntity = new LoadCandidate(
+                    "no entity", loads.open(edge, plan("no-entity", world, false)), edge.cpuTime(), 2);
+            List<LoadCandidate> others = new ArrayList<>();
+            for (Broker broker : baselines.all()) {
+                Load plain = loads.open(broker, plan("baseline-" + others.size(), world, false));
+                others.add(new LoadCandidate(broker.name(), plain, broker.cpuTime(), 1));
             }
+            List<LoadCandidate> all = new ArrayList<>(List.of(withEntity, noEntity));
+            all.addAll(others);
+            LoadCandidate.compare(all, load, progress, result);
+            // Only these ratios compare the same messages on both sides.
+            others.forEach(baseline -> noEntity.addRatios(baseline, result));
+            addTargets(withEntity, others.get(0), result);
             requireThroughput(noEntity, withEntity, MIN_SHARE_WITHOUT_ENTITY, 1, result);
         }
         result.note("latency: from when a message was due to its arrival at each subscriber; open loop at " + load.rate
@@ -95,25 +98,14 @@ final class PublishBenchmark extends Benchmark {
                 .note("throughput: closed loop, " + load.window + " publications in flight");
     }
 
-    private void compareWithPlainBroker(
-            StackFixture fixture,
-            TinyWorld world,
-            LoadCandidate withEntity,
-            LoadCandidate noEntity,
-            Result.Builder result)
-            throws MeasurementException, InterruptedException {
-        MqttAddress broker = plainBroker == null ? fixture.mosquitto() : MqttAddress.parse(plainBroker);
-        try (Load clients = Load.open(broker, plan("plain", world, false))) {
-            LoadCandidate plain = new LoadCandidate("plain", clients, Optional::empty, 1);
-            LoadCandidate.compare(List.of(withEntity, noEntity, plain), load, progress, result);
-            if (load.rate == TARGET_RATE) {
-                result.target(Target.atMost(MAX_TIMES_PLAIN, withEntity.p50Ratio(plain)))
-                        .target(Target.atMost(MAX_MILLIS, withEntity.p50()));
-            }
-            SHARES.stream()
-                    .filter(share -> share.qos() == qos && share.subscribers() == subscribers)
-                    .forEach(share -> requireThroughput(withEntity, plain, share.floor(), share.aim(), result));
+    private void addTargets(LoadCandidate withEntity, LoadCandidate mosquitto, Result.Builder result) {
+        if (load.rate == TARGET_RATE) {
+            result.target(Target.atMost(MAX_TIMES_MOSQUITTO, withEntity.p50Ratio(mosquitto)))
+                    .target(Target.atMost(MAX_MILLIS, withEntity.p50()));
         }
+        SHARES.stream()
+                .filter(share -> share.qos() == qos && share.subscribers() == subscribers)
+                .forEach(share -> requireThroughput(withEntity, mosquitto, share.floor(), share.aim(), result));
     }
 
     private static void requireThroughput(
@@ -128,11 +120,6 @@ final class PublishBenchmark extends Benchmark {
     private TinyWorld addWorld(StackFixture fixture) throws MeasurementException, InterruptedException {
         progress.line("adding " + entities + " entities, ids " + run.prefix() + "/…");
         return TinyWorld.add(fixture, run.prefix(), entities);
-    }
-
-    private Load open(MqttAddress edge, TinyWorld world, boolean withEntity)
-            throws MeasurementException, InterruptedException {
-        return Load.open(edge, plan(withEntity ? "spatial" : "no-entity", world, withEntity));
     }
 
     private Load.Plan plan(String topic, TinyWorld world, boolean withEntity) {

@@ -1,9 +1,7 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,32 +54,37 @@ final class RateCases {
         figures.add("cpu: stack, idle", "cores", idle);
     }
 
-    /** Measures the QoS 0 throughput from many publishers to one subscriber. The baseline is Mosquitto. */
-    void publishers() throws IOException, MeasurementException, InterruptedException {
-        try (Load load = open(stack.edge());
-                Load mosquitto = open(stack.mosquitto())) {
-            load.saturate(options.window, Duration.ofSeconds(options.warmUp));
-            List<Round> rounds = new ArrayList<>();
-            List<Round> baseline = new ArrayList<>();
-            for (int r = 0; r < options.rounds; r++) {
-                rounds.add(load.saturate(options.window, options.roundLength()));
-                baseline.add(mosquitto.saturate(options.window, options.roundLength()));
+    /** Measures the QoS 0 throughput from many publishers to one subscriber, on the stack and on each baseline. */
+    void publishers(Baselines baselines) throws MeasurementException, InterruptedException {
+        try (Loads loads = new Loads()) {
+            List<Series> all = new ArrayList<>(List.of(warmedUp(stack.edge(), loads)));
+            for (Broker broker : baselines.all()) {
+                all.add(warmedUp(broker, loads));
             }
-            figures.atLeast(
-                    0.7,
-                    "publishers: stack ÷ Mosquitto",
-                    rate("publishers: stack", load, rounds),
-                    rate("publishers: Mosquitto", mosquitto, baseline));
+            for (int r = 0; r < options.rounds; r++) {
+                for (Series each : all) {
+                    each.rounds().add(each.load().saturate(options.window, options.roundLength()));
+                }
+            }
+            List<Measurement> rates = all.stream().map(this::rate).toList();
+            figures.compare("publishers", rates.get(0), baselines, rates.subList(1, rates.size()), 0.7);
         }
     }
 
-    private Load open(MqttAddress broker) throws MeasurementException, InterruptedException {
-        return Load.open(broker, Load.Plan.toOne(publishers, publishers, 0, options.payload, /* subscribes= */ true));
+    /** The load on one broker, and its measured rounds so far. */
+    private record Series(Broker broker, Load load, List<Round> rounds) {}
+
+    private Series warmedUp(Broker broker, Loads loads) throws MeasurementException, InterruptedException {
+        Load load =
+                loads.open(broker, Load.Plan.toOne(publishers, publishers, 0, options.payload, /* subscribes= */ true));
+        load.saturate(options.window, Duration.ofSeconds(options.warmUp));
+        return new Series(broker, load, new ArrayList<>());
     }
 
-    private Measurement rate(String name, Load load, List<Round> rounds) {
-        load.invariants(name, rounds, figures.result());
+    private Measurement rate(Series series) {
+        String name = "publishers: " + series.broker().name();
+        series.load().invariants(name, series.rounds(), figures.result());
         return figures.add(
-                name, "deliveries/s", rounds.stream().map(Round::rate).toList());
+                name, "deliveries/s", series.rounds().stream().map(Round::rate).toList());
     }
 }

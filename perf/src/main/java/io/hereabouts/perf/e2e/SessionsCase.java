@@ -66,7 +66,7 @@ final class SessionsCase {
     void run(SortedSet<Integer> sizes)
             throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
         ChildProcess edge = start("sessions: 0");
-        try (Crowd original = new Crowd(StackFixture.address(edge), 1)) {
+        try (Crowd original = new Crowd(StackFixture.broker(edge), 1)) {
             original.connect(1, number -> Crowd.device(clientId(number)));
             original.subscribe(number -> "devices/" + clientId(number));
             original.goOffline();
@@ -87,12 +87,12 @@ final class SessionsCase {
         ChildProcess edge = start(name);
         connectNew(name, edge);
         int resumed = Math.min(MAX_CONNECTS, Math.min(size, owned));
-        try (Crowd crowd = new Crowd(StackFixture.address(edge), resumed)) {
+        try (Crowd crowd = new Crowd(StackFixture.broker(edge), resumed)) {
             latency(name + ", CONNECT that resumes", crowd.connect(1, number -> Crowd.device(clientId(number))));
             figures.result().invariant(name + ": Session Present", resumed, crowd.sessionsPresent());
             crowd.goOffline();
         }
-        try (Crowd last = new Crowd(StackFixture.address(edge), 1)) {
+        try (Crowd last = new Crowd(StackFixture.broker(edge), 1)) {
             last.connect(1, number -> Crowd.device(clientId(size - 1)));
             figures.result().invariant(name + ": Session Present of the last session", 1, last.sessionsPresent());
             last.goOffline();
@@ -112,7 +112,7 @@ final class SessionsCase {
 
     private void connectNew(String name, ChildProcess edge) throws IOException, InterruptedException {
         String prefix = RunId.random().prefix() + "/";
-        try (Crowd crowd = new Crowd(StackFixture.address(edge), Math.min(MAX_CONNECTS, owned))) {
+        try (Crowd crowd = new Crowd(StackFixture.broker(edge), Math.min(MAX_CONNECTS, owned))) {
             latency(name + ", CONNECT of a new client", crowd.connect(1, number -> Crowd.device(prefix + number)));
         }
     }

@@ -13,7 +13,6 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stack that an end-to-end benchmark measures: either a stack that this fixture starts, or an <em>external</em>
- * stack that is already running. The fixture also starts additional edges and baseline brokers on request. Closing it
+ * stack that is already running. The fixture also starts additional edges on request. Closing it
  * stops every process that it started. Not thread-safe.
  */
 final class StackFixture implements AutoCloseable {
 
+    private static final String NAME = "stack";
     private static final String LOOPBACK = "127.0.0.1";
     private static final Duration ACCEPTED_WITHIN = Duration.ofSeconds(60);
     private static final long RETRY_NANOS = 100_000_000;
@@ -44,9 +44,8 @@ final class StackFixture implements AutoCloseable {
     private final TempDirectory directory;
     private final Map<String, String> settings;
     private final Progress progress;
-    private final MqttAddress edge;
+    private final Broker edge;
     private @Nullable ChildProcess stack;
-    private @Nullable Mosquitto mosquitto;
     private final boolean isExternal;
 
     private StackFixture(StackOptions options, TempDirectory directory, Progress progress)
@@ -57,7 +56,7 @@ final class StackFixture implements AutoCloseable {
         this.isExternal = options.kafka() != null;
         if (options.kafka() != null) {
             settings.put("kafka.bootstrap-servers", options.kafka());
-            this.edge = Objects.requireNonNull(options.mqtt());
+            this.edge = new Broker(NAME, Objects.requireNonNull(options.mqtt()), null, Optional::empty);
             return;
         }
         progress.line("starting a stack");
@@ -69,7 +68,7 @@ final class StackFixture implements AutoCloseable {
         ChildProcess child = keep(Processes.stack(own));
         this.stack = child;
         settings.put("kafka.bootstrap-servers", child.endpoint("kafka"));
-        this.edge = new MqttAddress(LOOPBACK, child.port("mqtt"));
+        this.edge = broker(child);
     }
 
     /**
@@ -98,11 +97,6 @@ final class StackFixture implements AutoCloseable {
     /** Returns whether the stack was already running, and therefore keeps running after this fixture is closed. */
     boolean isExternal() {
         return isExternal;
-    }
-
-    /** Returns the CPU time of the stack's process, or empty if this fixture did not start the stack. */
-    Optional<Duration> stackCpu() {
-        return Optional.ofNullable(stack).map(ChildProcess::cpuTime);
     }
 
     /** Returns the stack's process. Call it only if this fixture started the stack. */
@@ -138,7 +132,7 @@ final class StackFixture implements AutoCloseable {
         }
     }
 
-    MqttAddress edge() {
+    Broker edge() {
         return edge;
     }
 
@@ -161,7 +155,7 @@ final class StackFixture implements AutoCloseable {
      */
     void awaitAccepted(String clientId, String descriptor) throws MeasurementException, InterruptedException {
         long begin = System.nanoTime();
-        try (MqttTestClient client = MqttClients.connect(edge, clientId, m -> {})) {
+        try (MqttTestClient client = edge.connect(clientId, m -> {})) {
             Ack answer = MqttClients.await("subscribe", client.subscribeAsync(clientId, 0, descriptor, "world"));
             while (answer.refused()) {
                 if (System.nanoTime() - begin > ACCEPTED_WITHIN.toNanos()) {
@@ -186,20 +180,9 @@ final class StackFixture implements AutoCloseable {
         return keep(Processes.edge(own, isExternal));
     }
 
-    static MqttAddress address(ChildProcess edge) throws InterruptedException {
-        return new MqttAddress(LOOPBACK, edge.port("mqtt"));
-    }
-
-    /** Returns the address of a Mosquitto broker, which the first call starts. */
-    MqttAddress mosquitto() throws MeasurementException, InterruptedException {
-        if (mosquitto == null) {
-            try {
-                mosquitto = Mosquitto.start(directory.path());
-            } catch (IOException e) {
-                throw new MeasurementException("cannot start Mosquitto", e);
-            }
-        }
-        return mosquitto.address();
+    /** Returns the MQTT listener of a process that this fixture has started. */
+    static Broker broker(ChildProcess edge) throws InterruptedException {
+        return new Broker(NAME, new MqttAddress(LOOPBACK, edge.port("mqtt")), null, () -> Optional.of(edge.cpuTime()));
     }
 
     private ChildProcess keep(ChildProcess process) {
@@ -209,9 +192,6 @@ final class StackFixture implements AutoCloseable {
 
     @Override
     public void close() {
-        if (mosquitto != null) {
-            mosquitto.close();
-        }
         while (!started.isEmpty()) {
             started.pop().stop();
         }

@@ -1,7 +1,6 @@
 package io.hereabouts.perf.e2e;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
@@ -15,11 +14,8 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -34,14 +30,16 @@ import picocli.CommandLine.Option;
  *
  * <p>Three clients subscribe to each neighborhood in turn. The first is on a second edge, and finds the neighborhood
  * new. The second is on the stack's own edge, when the neighborhood is already resolved. The third is on that same
- * edge, which now has the interest. A fourth client makes a plain subscription as the baseline. A publication must then
- * reach the first three, because a SUBACK promises that the subscription is active.
+ * edge, which now has the interest. A publication must then reach these three, because a SUBACK promises that the
+ * subscription is active. For comparison, one client on the stack and one on each of the {@link Baselines} make plain
+ * subscriptions.
  */
 @Command(
         name = "subscribe",
         description = {
             "Measures the time from SUBSCRIBE to SUBACK.",
-            "The neighborhood is new, already subscribed on another edge, or already subscribed on the" + " same edge."
+            "The neighborhood is new, already subscribed on another edge, or already subscribed on the same edge."
+                    + " The baselines are plain subscriptions on the stack, on Mosquitto and on each --baseline."
         },
         footer = "hereabouts perf e2e subscribe --subscriptions 100")
 final class SubscribeBenchmark extends Benchmark {
@@ -51,23 +49,32 @@ final class SubscribeBenchmark extends Benchmark {
     private static final long ARRIVAL_SECONDS = 60;
 
     /**
-     * The kinds of subscription that are measured, in the order in which they are made. Each kind has its own client.
+     * A client that makes one kind of subscription.
+     *
+     * @param label the name of that kind in the result
+     * @param spatial true if the client subscribes to neighborhoods, false if it makes plain subscriptions
+     * @param micros the times from SUBSCRIBE to SUBACK in microseconds, for the warm-up and then for each round
      */
-    private enum Kind {
-        NEW("new"),
-        KNOWN_ELSEWHERE("known on another edge"),
-        KNOWN_HERE("known on the same edge"),
-        PLAIN("plain");
+    private record Subscriber(String label, boolean spatial, MqttTestClient client, List<Histogram> micros) {
 
-        final String label;
+        Measurement figure(int percentile) {
+            return Measurement.each(
+                    label + ": p" + percentile,
+                    "ms",
+                    micros.subList(1, micros.size()),
+                    round -> millis(round, percentile));
+        }
 
-        Kind(String label) {
-            this.label = label;
+        Measurement p50Ratio(Subscriber other) {
+            return Measurement.ratio(label + ": p50, ÷ " + other.label, figure(50), other.figure(50));
         }
     }
 
     @Mixin
     private StackOptions stack;
+
+    @Mixin
+    private BaselineOptions baselineOptions;
 
     @Option(names = "--subscriptions", description = "subscriptions of each kind per round")
     @Range(max = 10_000)
@@ -82,7 +89,7 @@ final class SubscribeBenchmark extends Benchmark {
     private int entities = 50;
 
     private final String prefix = RunId.random().prefix();
-    private final Map<Kind, MqttTestClient> clients = new EnumMap<>(Kind.class);
+    private final List<Subscriber> subscribers = new ArrayList<>();
     private final Semaphore arrivals = new Semaphore(0);
     private final LongAdder unexpected = new LongAdder();
     private volatile String awaited = "";
@@ -92,95 +99,91 @@ final class SubscribeBenchmark extends Benchmark {
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
-        try (StackFixture fixture = StackFixture.open(stack, progress)) {
-            MqttAddress second = StackFixture.address(fixture.startEdge(prefix.replace('/', '-')));
+        try (Baselines baselines = baselineOptions.open();
+                StackFixture fixture = StackFixture.open(stack, progress)) {
+            Broker second = StackFixture.broker(fixture.startEdge(prefix.replace('/', '-')));
             progress.line("adding " + entities + " entities, ids " + prefix + "/…");
             try (TinyWorld world = TinyWorld.add(fixture, prefix, entities)) {
-                connect(fixture.edge(), second);
-                measure(world, result);
+                connect("new", second, true);
+                Subscriber knownElsewhere = connect("known on another edge", fixture.edge(), true);
+                connect("known on the same edge", fixture.edge(), true);
+                Subscriber plain = connect("plain", fixture.edge(), false);
+                List<Subscriber> others = new ArrayList<>();
+                for (Broker broker : baselines.all()) {
+                    others.add(connect(broker.name(), broker, false));
+                }
+                Random random = new Random(seed);
+                for (int r = 0; r <= rounds; r++) {
+                    round(r, world, random, plain.client());
+                    progress.line(String.format(
+                            Locale.ROOT,
+                            "%s: known on another edge p50 %.2f ms",
+                            Progress.round(r, rounds),
+                            millis(knownElsewhere.micros().get(r), 50)));
+                }
+                report(plain, others, result);
+                result.target(Target.atMost(MAX_MILLIS, knownElsewhere.figure(50)));
             } finally {
-                clients.values().forEach(MqttTestClient::close);
+                subscribers.forEach(each -> each.client().close());
             }
         }
     }
 
-    private void connect(MqttAddress first, MqttAddress second) throws MeasurementException, InterruptedException {
-        for (Kind kind : Kind.values()) {
-            String id = prefix.replace('/', '-') + "-" + kind.name().toLowerCase(Locale.ROOT);
-            clients.put(kind, MqttClients.connect(kind == Kind.NEW ? second : first, id, this::received));
-        }
+    private Subscriber connect(String label, Broker broker, boolean spatial)
+            throws MeasurementException, InterruptedException {
+        String id = prefix.replace('/', '-') + "-" + subscribers.size();
+        Subscriber subscriber = new Subscriber(label, spatial, broker.connect(id, this::received), new ArrayList<>());
+        subscribers.add(subscriber);
+        return subscriber;
     }
 
-    private void measure(TinyWorld world, Result.Builder result) throws MeasurementException, InterruptedException {
-        Random random = new Random(seed);
-        List<Map<Kind, Histogram>> measured = new ArrayList<>();
-        for (int r = 0; r <= rounds; r++) {
-            Map<Kind, Histogram> micros = round(world, random);
-            progress.line(String.format(
-                    Locale.ROOT,
-                    "%s: known on another edge p50 %.2f ms",
-                    Progress.round(r, rounds),
-                    millis(histogram(micros, Kind.KNOWN_ELSEWHERE), 50)));
-            if (r > 0) {
-                measured.add(micros);
+    private void report(Subscriber plain, List<Subscriber> baselines, Result.Builder result) {
+        for (Subscriber each : subscribers) {
+            result.figure(each.figure(50)).figure(each.figure(99));
+            if (each.spatial()) {
+                result.figure(each.p50Ratio(plain));
             }
         }
-        for (Kind kind : Kind.values()) {
-            result.figure(figure(kind, 50, measured)).figure(figure(kind, 99, measured));
-            if (kind != Kind.PLAIN) {
-                result.figure(Measurement.ratio(
-                        kind.label + ": p50, ÷ plain", figure(kind, 50, measured), figure(Kind.PLAIN, 50, measured)));
-            }
-        }
-        result.target(Target.atMost(MAX_MILLIS, figure(Kind.KNOWN_ELSEWHERE, 50, measured)));
+        baselines.forEach(baseline -> result.figure(plain.p50Ratio(baseline)));
         unexpected.add(arrivals.drainPermits());
         result.note("time from SUBSCRIBE to SUBACK; plain: without neighborhood, on the same edge")
-                .invariant("subscriptions accepted", (long) neighborhoods * Kind.values().length, accepted)
+                .invariant("subscriptions accepted", (long) neighborhoods * subscribers.size(), accepted)
                 .invariant("copies after SUBACK", 3L * neighborhoods, arrived)
                 .invariant("copies not expected", 0, unexpected.sum());
     }
 
-    private static Measurement figure(Kind kind, int percentile, List<Map<Kind, Histogram>> measured) {
-        return Measurement.each(
-                kind.label + ": p" + percentile, "ms", measured, micros -> millis(histogram(micros, kind), percentile));
-    }
-
-    /** Runs one round, and returns the times from SUBSCRIBE to SUBACK in microseconds for each kind of subscription. */
-    private Map<Kind, Histogram> round(TinyWorld world, Random random)
+    /** Runs the round with this number, which is 0 for the warm-up. */
+    private void round(int number, TinyWorld world, Random random, MqttTestClient publisher)
             throws MeasurementException, InterruptedException {
-        Map<Kind, Histogram> micros = new EnumMap<>(Kind.class);
-        for (Kind kind : Kind.values()) {
-            micros.put(kind, new Histogram(3));
-        }
+        subscribers.forEach(each -> each.micros().add(new Histogram(3)));
         for (int s = 0; s < subscriptions; s++) {
             int n = neighborhoods++;
             String descriptor = world.descriptor(n);
-            for (Kind kind : Kind.values()) {
-                MqttTestClient client = client(kind);
+            for (Subscriber each : subscribers) {
                 long begin = System.nanoTime();
                 Ack answer = MqttClients.await(
                         "subscribe",
-                        kind == Kind.PLAIN
-                                ? client.subscribeAsync(prefix + "/plain/" + n, QOS)
-                                : client.subscribeAsync(prefix + "/spatial", QOS, descriptor, "n" + n));
+                        each.spatial()
+                                ? each.client().subscribeAsync(prefix + "/spatial", QOS, descriptor, "n" + n)
+                                : each.client().subscribeAsync(prefix + "/plain/" + n, QOS));
                 if (answer.refused()) {
-                    progress.line("refused: " + answer.reason());
+                    progress.line(each.label() + ": refused: " + answer.reason());
                 } else {
                     accepted++;
-                    histogram(micros, kind).recordValue((System.nanoTime() - begin) / 1_000);
+                    each.micros().get(number).recordValue((System.nanoTime() - begin) / 1_000);
                 }
             }
-            verifyDelivery("n" + n, world.detectors().get(random.nextInt(entities)));
+            verifyDelivery(publisher, "n" + n, world.detectors().get(random.nextInt(entities)));
         }
-        return micros;
     }
 
     /** Publishes one message about the entity, and waits for a copy at each of the neighborhood's three subscribers. */
-    private void verifyDelivery(String neighborhood, String entity) throws InterruptedException {
+    private void verifyDelivery(MqttTestClient publisher, String neighborhood, String entity)
+            throws InterruptedException {
         unexpected.add(arrivals.drainPermits());
         awaited = neighborhood;
 
-        var unused = client(Kind.PLAIN).publishAsync(prefix + "/spatial", QOS, "", entity);
+        var unused = publisher.publishAsync(prefix + "/spatial", QOS, "", entity);
         for (int copy = 0; copy < 3; copy++) {
             if (arrivals.tryAcquire(ARRIVAL_SECONDS, TimeUnit.SECONDS)) {
                 arrived++;
@@ -196,14 +199,6 @@ final class SubscribeBenchmark extends Benchmark {
         } else {
             unexpected.increment();
         }
-    }
-
-    private MqttTestClient client(Kind kind) {
-        return Objects.requireNonNull(clients.get(kind));
-    }
-
-    private static Histogram histogram(Map<Kind, Histogram> micros, Kind kind) {
-        return Objects.requireNonNull(micros.get(kind));
     }
 
     private static double millis(Histogram micros, double percentile) {

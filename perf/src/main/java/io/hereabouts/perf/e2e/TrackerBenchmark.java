@@ -258,7 +258,7 @@ final class TrackerBenchmark extends Benchmark {
             UserPropertyNames names = UserPropertyNames.DEFAULT;
             CountDownLatch entered = new CountDownLatch(1);
             long end = System.nanoTime() + TRACKER_TIMEOUT.toNanos();
-            try (MqttTestClient probe = MqttClients.connect(fixture.edge(), "probe", event -> entered.countDown())) {
+            try (MqttTestClient probe = fixture.edge().connect("probe", event -> entered.countDown())) {
                 MqttClients.subscribe(probe, TrackerTopics.EVENTS + collection + "/#", 1);
                 do {
                     if (System.nanoTime() - end > 0) {

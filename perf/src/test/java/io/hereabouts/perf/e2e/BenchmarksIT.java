@@ -44,12 +44,14 @@ class BenchmarksIT {
     }
 
     @Test
-    void shouldCompareWithAPlainBroker() throws Exception {
-        Result result = Benchmarks.run("e2e publish --subscribers 2 --entities 10" + TINY_LOAD);
+    void shouldCompareWithMosquittoAndAnotherHereabouts() throws Exception {
+        Result result = Benchmarks.run("e2e publish --subscribers 2 --entities 10" + TINY_LOAD, baseline());
 
         assertThat(result.figures())
                 .extracting(Measurement::of)
-                .contains("throughput, stack ÷ plain", "stack: process CPU per publication");
+                .contains("throughput, stack ÷ Mosquitto", "throughput, no entity ÷ " + stack.mqttAddress())
+                .contains("stack: process CPU per publication", "Mosquitto: process CPU per publication")
+                .doesNotContain(stack.mqttAddress() + ": process CPU per publication");
     }
 
     @Test
@@ -79,17 +81,23 @@ class BenchmarksIT {
         Result result = Benchmarks.run("e2e subscribe --subscriptions 5 --rounds 1 --entities 10", stack.options());
 
         assertThat(result.invariants()).contains(new Invariant("copies after SUBACK", 3 * 10, 3 * 10));
+        assertThat(result.figures()).extracting(Measurement::of).contains("plain: p50, ÷ Mosquitto");
     }
 
     @Test
     void shouldCompleteEveryCaseWithManyDevices() throws Exception {
         Result result = Benchmarks.run(
-                "e2e connections --devices 30 --publishers 8 --overload-seconds 1 --sessions 100" + TINY_LOAD);
+                "e2e connections --devices 30 --publishers 8 --overload-seconds 1 --sessions 100" + TINY_LOAD,
+                baseline());
 
         assertThat(result.invariants())
                 .contains(new Invariant("cases completed", 6, 6))
                 .contains(new Invariant("failover: after a kill: Session Present", 30, 30))
                 .contains(new Invariant("failover: after a kill: copies delivered", 50, 50));
+        assertThat(result.figures())
+                .extracting(Measurement::of)
+                .contains("publishers: stack ÷ Mosquitto", "publishers: stack ÷ " + stack.mqttAddress())
+                .contains("subscribe: stack ÷ Mosquitto", "subscribe: stack ÷ " + stack.mqttAddress());
     }
 
     @Test
@@ -109,6 +117,11 @@ class BenchmarksIT {
                 "--data=" + data);
 
         assertThat(result.invariants()).contains(new Invariant("stack: acknowledged", 200, 200));
+    }
+
+    /** Returns the option that makes the shared stack a baseline. */
+    private static String baseline() {
+        return "--baseline=mqtt://" + stack.mqttAddress();
     }
 
     /** A client that is no part of the benchmark and publishes continuously. */

@@ -34,7 +34,7 @@ class LoadClientTest implements LoadClient.Listener {
     LoadClientTest() throws IOException {
         try (ServerSocketChannel server = ServerSocketChannel.open()) {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            client = new LoadClient(SocketChannel.open(server.getLocalAddress()), this);
+            client = new LoadClient(SocketChannel.open(server.getLocalAddress()), null, this);
             broker = server.accept().socket();
         }
     }

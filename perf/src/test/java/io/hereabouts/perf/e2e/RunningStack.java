@@ -28,7 +28,11 @@ final class RunningStack implements AutoCloseable {
 
     /** Returns the command-line options that point a benchmark to this stack. */
     String[] options() {
-        return new String[] {"--kafka", stack.kafkaServers(), "--mqtt", "127.0.0.1:" + mqttPort()};
+        return new String[] {"--kafka", stack.kafkaServers(), "--mqtt", mqttAddress()};
+    }
+
+    String mqttAddress() {
+        return "127.0.0.1:" + mqttPort();
     }
 
     int mqttPort() {
