@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * A fixture that starts edges and clients. The Kafka broker is usually shared with other tests, but each stack has its
  * own Kafka topics. The tests of a class can share a stack and its edge, if they call {@link #reset} after each test.
  */
-final class EdgeStack implements AutoCloseable {
+public final class EdgeStack implements AutoCloseable {
 
     static {
         // Most conditions hold after a few milliseconds, but on a busy machine they can take many seconds.
@@ -61,7 +61,7 @@ final class EdgeStack implements AutoCloseable {
     private final Map<Counter, Double> countsAtReset = new HashMap<>();
     private @Nullable ScriptedPipeline pipeline;
 
-    EdgeStack() {
+    public EdgeStack() {
         this(TestKafka.shared());
     }
 
@@ -83,7 +83,7 @@ final class EdgeStack implements AutoCloseable {
     }
 
     /** Returns the stack's resolver and router, and starts them at the first call. */
-    ScriptedPipeline pipeline() {
+    public ScriptedPipeline pipeline() {
         if (pipeline == null) {
             pipeline = new ScriptedPipeline(kafka, topics);
             closers.push(pipeline::close);
@@ -95,7 +95,7 @@ final class EdgeStack implements AutoCloseable {
         return edge(name, b -> b);
     }
 
-    Edge edge(String name, UnaryOperator<EdgeConfig.Builder> with) {
+    public Edge edge(String name, UnaryOperator<EdgeConfig.Builder> with) {
         Edge edge = Edge.launch(
                 with.apply(EdgeConfig.builder(EdgeId.of(name), kafka, topics)).build(), registry);
         closers.push(edge::close);

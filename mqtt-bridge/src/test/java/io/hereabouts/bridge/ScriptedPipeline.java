@@ -51,7 +51,7 @@ import org.apache.kafka.common.errors.WakeupException;
  * writes {@code filters}, {@code Resolved}, {@code Applied} and deliveries. The test defines the members of
  * neighborhoods, and which requests are ignored or refused.
  */
-final class ScriptedPipeline implements AutoCloseable {
+public final class ScriptedPipeline implements AutoCloseable {
 
     /** The reason code and reason with which a request is refused. */
     record Refusal(int reasonCode, String reason) {}

@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -14,12 +15,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
 
 /**
- * An MQTT 5 client on a plain socket, for packets and sequences that no client library would send. Other tests use
+ * An MQTT 5 client without a library, for packets and sequences that no client library would send. Other tests use
  * {@link MqttTestClient}. A read throws {@link SocketTimeoutException} after 20 s. Not thread-safe.
  */
 public final class RawMqtt implements Closeable {
+
+    /** The {@link #answer} of a broker that has closed the connection. */
+    public static final String CLOSED = "closed";
 
     private static final int QOS_1 = 0x32;
     private static final int QOS_2 = 0x34;
@@ -28,7 +34,8 @@ public final class RawMqtt implements Closeable {
     private static final int PUBREL = 0x62;
     private static final int PUBCOMP = 0x70;
 
-    private final Socket socket;
+    private final InputStream in;
+    private final OutputStream out;
 
     /**
      * Opens a TCP connection to a port on localhost, without sending a CONNECT.
@@ -36,8 +43,46 @@ public final class RawMqtt implements Closeable {
      * @param from the source address of the connection; any address in 127.0.0.0/8
      */
     public RawMqtt(int port, String from) throws IOException {
-        socket = new Socket(InetAddress.getByName("localhost"), port, InetAddress.getByName(from), 0);
+        this(socket(port, from));
+    }
+
+    /** Speaks MQTT on a connected socket, for example one with TLS. */
+    public RawMqtt(Socket socket) throws IOException {
+        this(socket.getInputStream(), socket.getOutputStream());
+    }
+
+    /** Speaks MQTT on any pair of streams, for example those of a {@link RawWebSocket}. */
+    public RawMqtt(InputStream in, OutputStream out) {
+        this.in = in;
+        this.out = out;
+    }
+
+    /** Opens a TCP connection to a port on localhost that sends each write at once. A read times out after 20 s. */
+    public static Socket socket(int port, String from) throws IOException {
+        Socket socket = new Socket(InetAddress.getByName("localhost"), port, InetAddress.getByName(from), 0);
         socket.setSoTimeout(20_000);
+        socket.setTcpNoDelay(true);
+        return socket;
+    }
+
+    /** Sends the bytes that a text in {@link PacketNotation} stands for, in a single write. */
+    public void send(String notation) throws IOException {
+        send(PacketNotation.bytes(notation));
+    }
+
+    /** Reads any packet. Returns nothing if the connection ends first. */
+    public Optional<RawPacket> receive() throws IOException {
+        try {
+            int header = in.read();
+            return header < 0 ? Optional.empty() : Optional.of(new RawPacket(header, in.readNBytes(length(in))));
+        } catch (SocketException | SSLException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Reads an MQTT 5 packet. Returns its {@linkplain RawPacket#summary summary}, or {@link #CLOSED}. */
+    public String answer() throws IOException {
+        return receive().map(packet -> packet.summary(5)).orElse(CLOSED);
     }
 
     /** Sends a CONNECT with Clean Start. */
@@ -80,10 +125,11 @@ public final class RawMqtt implements Closeable {
         send(packet(type, body));
     }
 
-    private void send(byte[] packets) throws IOException {
+    /** Sends any bytes in a single write. */
+    public void send(byte[] packets) throws IOException {
         try {
-            socket.getOutputStream().write(packets);
-        } catch (SocketException e) {
+            out.write(packets);
+        } catch (SocketException | SSLException e) {
             // The broker may close the connection before it has read everything. The test finds out why from reason().
         }
     }
@@ -199,7 +245,6 @@ public final class RawMqtt implements Closeable {
     /** Sends a PUBREL, and waits for the PUBCOMP. */
     public void release(int packetId) throws IOException {
         send(PUBREL, new byte[] {(byte) (packetId >> 8), (byte) packetId});
-        InputStream in = socket.getInputStream();
         if (in.read() != PUBCOMP) {
             throw new IOException("not a PUBCOMP");
         }
@@ -220,7 +265,6 @@ public final class RawMqtt implements Closeable {
 
     private int publish(int type, int packetId, String topic, byte[] properties, String payload) throws IOException {
         sendPublish(type, packetId, topic, properties, payload);
-        InputStream in = socket.getInputStream();
         if (in.read() != ((type & ~DUP) == QOS_1 ? 0x40 : 0x50)) {
             return -1;
         }
@@ -230,7 +274,6 @@ public final class RawMqtt implements Closeable {
 
     /** Reads a packet of less than 16 KiB; returns its total size in bytes. */
     public int receiveSize() throws IOException {
-        InputStream in = socket.getInputStream();
         in.skipNBytes(1);
         int length = length(in);
         in.skipNBytes(length);
@@ -252,7 +295,6 @@ public final class RawMqtt implements Closeable {
     }
 
     private byte[] receivePublish(int type) throws IOException {
-        InputStream in = socket.getInputStream();
         if ((in.read() & 0xF6) != type) {
             throw new IOException("not a PUBLISH at QoS " + (type >> 1 & 3));
         }
@@ -278,7 +320,6 @@ public final class RawMqtt implements Closeable {
 
     /** Reads a PUBREL; returns its packet id. */
     public byte[] receivePubrel() throws IOException {
-        InputStream in = socket.getInputStream();
         if (in.read() != PUBREL) {
             throw new IOException("not a PUBREL");
         }
@@ -291,7 +332,6 @@ public final class RawMqtt implements Closeable {
 
     /** Reads a SUBACK. Returns its last {@code count} reason codes, or none if the connection ends. */
     public List<Integer> granted(int count) throws IOException {
-        InputStream in = socket.getInputStream();
         if (in.read() != 0x90) {
             return List.of();
         }
@@ -306,7 +346,6 @@ public final class RawMqtt implements Closeable {
     /** Reads a CONNACK or DISCONNECT. Returns its reason code, or -1 if the connection closes first. */
     public int reason() throws IOException {
         try {
-            InputStream in = socket.getInputStream();
             int type = in.read();
             if (type < 0) {
                 return -1;
@@ -320,8 +359,8 @@ public final class RawMqtt implements Closeable {
         }
     }
 
-    /** Reads the Remaining Length of a packet. */
-    private static int length(InputStream in) throws IOException {
+    /** Reads a Variable Byte Integer, such as the Remaining Length of a packet. */
+    static int length(InputStream in) throws IOException {
         int length = 0;
         for (int shift = 0, next = 0x80; next >= 0x80; shift += 7) {
             next = in.read();
@@ -346,12 +385,12 @@ public final class RawMqtt implements Closeable {
         }
     }
 
-    private static void text(DataOutputStream out, byte[] text) throws IOException {
+    static void text(DataOutputStream out, byte[] text) throws IOException {
         out.writeShort(text.length);
         out.write(text);
     }
 
-    private static void varint(DataOutputStream out, int value) throws IOException {
+    static void varint(DataOutputStream out, int value) throws IOException {
         int left = value;
         do {
             out.writeByte(left > 0x7F ? (left & 0x7F) | 0x80 : left);
@@ -361,6 +400,6 @@ public final class RawMqtt implements Closeable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        out.close();
     }
 }

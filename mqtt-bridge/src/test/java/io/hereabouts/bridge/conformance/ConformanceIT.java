@@ -1,0 +1,46 @@
+package io.hereabouts.bridge.conformance;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs all parts of the conformance suite against the same edges. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConformanceIT {
+
+    private Edges edges;
+
+    @BeforeAll
+    void start(@TempDir Path directory) {
+        edges = new Edges(directory);
+    }
+
+    @AfterAll
+    void stop() {
+        edges.close();
+    }
+
+    @Nested
+    class Packets extends PacketConformance {
+        Packets() {
+            super(edges);
+        }
+    }
+
+    @Nested
+    class Connections extends ConnectionConformance {
+        Connections() {
+            super(edges);
+        }
+    }
+
+    @Nested
+    class Transports extends TransportConformance {
+        Transports() {
+            super(edges);
+        }
+    }
+}
