@@ -41,10 +41,9 @@
 
     <kafka.version>4.3.1</kafka.version>
     <avro.version>1.12.2</avro.version>
-    <hivemq.version>2025.5</hivemq.version>
     <hivemq-client.version>1.3.13</hivemq-client.version>
     <jackson.version>2.23.1</jackson.version>
-    <netty.version>4.1.142.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <jetty.version>12.1.15</jetty.version>
     <jts.version>1.20.0</jts.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -76,8 +75,7 @@
     <test.jvm.tuning>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:MetaspaceSize=256m
       -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.tuning>
-    <!-- HiveMQ calls System.gc() at each start, which would slow down the integration tests. -->
-    <it.jvm.tuning>${test.jvm.tuning} -XX:+DisableExplicitGC</it.jvm.tuning>
+    <it.jvm.tuning>${test.jvm.tuning}</it.jvm.tuning>
   </properties>
 
   <dependencyManagement>
@@ -180,7 +178,6 @@
 
       <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version></dependency>
 
-      <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-community-edition-embedded</artifactId><version>${hivemq.version}</version></dependency>
       <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-mqtt-client</artifactId><version>${hivemq-client.version}</version></dependency>
       <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.mqttv5.client</artifactId><version>1.2.5</version></dependency>
 

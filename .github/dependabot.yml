@@ -8,12 +8,6 @@ updates:
     groups:
       patches:
         update-types: [patch]
-    ignore:
-      # The edge uses HiveMQ's internals, and refuses a version that it was not tested with.
-      - dependency-name: com.hivemq:hivemq-community-edition-embedded
-      # HiveMQ CE is built on Netty 4.1.
-      - dependency-name: "io.netty:*"
-        update-types: ["version-update:semver-major", "version-update:semver-minor"]
 
   - package-ecosystem: github-actions
     directory: /

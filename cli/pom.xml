@@ -29,11 +29,6 @@
       <artifactId>hereabouts-mqtt-bridge</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.hivemq</groupId>
-      <artifactId>hivemq-community-edition-embedded</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-connectors</artifactId>
     </dependency>

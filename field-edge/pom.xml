@@ -37,11 +37,6 @@
       <artifactId>rocksdbjni</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.hivemq</groupId>
-      <artifactId>hivemq-community-edition-embedded</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-testkit</artifactId>
       <scope>test</scope>

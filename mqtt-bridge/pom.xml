@@ -12,7 +12,7 @@
   <description>The edge: an MQTT 5 broker on Kafka</description>
 
   <properties>
-    <!-- Most tests stop a HiveMQ, which waits idly for Netty for seconds, so several tests can run at once. -->
+    <!-- The integration tests mostly wait for Kafka, so several of them can run at once. -->
     <it.forks>4</it.forks>
   </properties>
 
@@ -38,11 +38,21 @@
       <artifactId>netty-codec-haproxy</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.hivemq</groupId>
-      <artifactId>hivemq-community-edition-embedded</artifactId>
-      <!-- The launcher supplies HiveMQ at run time. The pipeline handlers compile against Netty and Guava, which HiveMQ
-           declares only in runtime scope. The scope "provided" puts them on the compiler's class path. -->
-      <scope>provided</scope>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-mqtt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>

@@ -22,8 +22,6 @@
   <logger name="com.hivemq" level="ERROR"/>
   <!-- Warns on a machine that has only a loopback interface, although a random id serves Netty equally well. -->
   <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
-  <!-- Reports whether a renewed TLS certificate could be loaded. -->
-  <logger name="com.hivemq.security.ssl.SslContextStore" level="INFO"/>
   <!-- The connection pool would warn about every broken connection. Hereabouts itself logs a database outage once. -->
   <logger name="com.zaxxer.hikari" level="ERROR"/>
   <!-- Flyway would log each notice of PostgreSQL as a warning, such as that the extension postgis already exists. -->

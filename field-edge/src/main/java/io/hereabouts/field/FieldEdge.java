@@ -9,7 +9,7 @@ import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.devices.Devices;
-import io.hereabouts.bridge.hivemq.EmbeddedBroker;
+import io.hereabouts.bridge.listener.MqttServer;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
@@ -79,7 +79,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private final Gateways gateways;
     private final Uplink uplink;
     private final Optional<GroupMember> group;
-    private final EmbeddedBroker hivemq;
+    private final MqttServer server;
     private final EdgeRoutes routes;
 
     private volatile FieldStatus lastStatus;
@@ -227,7 +227,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         health.watch(space);
         FieldMetrics.gauges(edgeMetrics, () -> lastStatus);
         this.routes = broker.routes(Optional.empty());
-        this.hivemq = broker.start(eventLoops, Optional.empty());
+        this.server = broker.start(eventLoops, Optional.empty());
     }
 
     private void start(
@@ -263,11 +263,11 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     /** Returns the port of the first MQTT listener. */
     public int port() {
-        return hivemq.port();
+        return server.port();
     }
 
     public Map<MqttListener, Integer> ports() {
-        return hivemq.ports();
+        return server.ports();
     }
 
     /** Adds this edge's HTTP routes to the endpoint: its {@link #status} and the {@link EdgeRoutes}. */

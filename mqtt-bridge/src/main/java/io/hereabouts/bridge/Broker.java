@@ -11,7 +11,7 @@ import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.diagnostics.AccessChecks;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.event.Events;
-import io.hereabouts.bridge.hivemq.EmbeddedBroker;
+import io.hereabouts.bridge.listener.MqttServer;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.Publishing;
@@ -38,6 +38,7 @@ import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.WillWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * Builds and starts the features that an ordinary edge and a field edge have in common: sessions, subscribing, wills,
@@ -175,10 +176,9 @@ public final class Broker {
      * Opens the MQTT listeners, and starts the timers and readers of all features.
      *
      * @param fieldEdges empty if this edge cannot be the uplink of field edges
-     * @throws IllegalStateException if HiveMQ does not start
+     * @throws IllegalStateException if an address is in use, or a keystore is invalid
      */
-    public EmbeddedBroker start(EventLoopBarrier eventLoops, Optional<FieldEdges> fieldEdges)
-            throws InterruptedException {
+    public MqttServer start(EventLoopBarrier eventLoops, Optional<FieldEdges> fieldEdges) {
         var connections = lifecycle.own(new Connections(
                 health,
                 config,
@@ -192,9 +192,13 @@ public final class Broker {
                 named,
                 statuses,
                 fieldEdges));
-        EmbeddedBroker hivemq =
-                lifecycle.own(EmbeddedBroker.launch(config, loop.clock(), metrics, health, eventLoops, connections));
+        MqttServer server = lifecycle.own(MqttServer.start(config, loop.clock(), metrics, connections));
+        for (Executor eventLoop : server.eventLoops()) {
+            eventLoops.add(eventLoop);
+            health.watchThread("an MQTT event loop", eventLoop);
+        }
+        health.checkReadiness(server::notReady);
         lifecycle.start();
-        return hivemq;
+        return server;
     }
 }

@@ -12,7 +12,7 @@ import io.hereabouts.bridge.delivery.KafkaDeliveryLog;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.diagnostics.ClientReports;
-import io.hereabouts.bridge.hivemq.EmbeddedBroker;
+import io.hereabouts.bridge.listener.MqttServer;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.KafkaPublicationLookup;
@@ -74,7 +74,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
     private final Started owned;
     private final Fencing fencing = new Fencing();
     private final EdgeConfig config;
-    private final EmbeddedBroker hivemq;
+    final MqttServer server;
     private final ClientReports clients;
     private final EdgeRoutes routes;
     private final ClusterMember member;
@@ -225,7 +225,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         retained.start(dispatcher::position);
         this.clients = broker.clients();
         this.routes = broker.routes(fieldEdges);
-        this.hivemq = broker.start(eventLoops, fieldEdges);
+        this.server = broker.start(eventLoops, fieldEdges);
     }
 
     /**
@@ -248,7 +248,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
      * Starts an edge, and returns when it accepts MQTT connections.
      *
      * @throws IllegalStateException if the edge cannot start. The message names the cause, such as a Kafka topic that
-     *     is missing or has the wrong number of partitions, an address in use, or an unsupported HiveMQ version.
+     *     is missing or has the wrong number of partitions, or an address in use.
      */
     public static Edge launch(EdgeConfig config, MeterRegistry registry) {
         config.listeners().requireFree();
@@ -267,17 +267,12 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     /** Returns the port that the first MQTT listener is bound to. */
     public int port() {
-        return hivemq.port();
+        return server.port();
     }
 
     /** Returns the port that each MQTT listener is bound to. */
     public Map<MqttListener, Integer> ports() {
-        return hivemq.ports();
-    }
-
-    /** Returns the embedded HiveMQ that runs this edge's MQTT listeners. */
-    public EmbeddedBroker hivemq() {
-        return hivemq;
+        return server.ports();
     }
 
     /** Returns the subscriptions of a client on this edge; see {@link ClientReports#served}. */

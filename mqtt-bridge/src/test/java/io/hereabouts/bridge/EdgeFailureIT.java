@@ -4,7 +4,6 @@ import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.bridge.hivemq.Channels;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -82,10 +81,8 @@ class EdgeFailureIT {
 
     @Test
     void shouldFailLivenessWhileAThreadIsStuck() {
-        stack.client(edge, "any");
-
         assertDeadWhileBlocked("the edge loop", edge.loop);
-        assertDeadWhileBlocked("an MQTT event loop", Channels.anyEventLoop(edge.hivemq()));
+        assertDeadWhileBlocked("an MQTT event loop", edge.server.eventLoops().get(0));
     }
 
     private void assertDeadWhileBlocked(String name, Executor thread) {

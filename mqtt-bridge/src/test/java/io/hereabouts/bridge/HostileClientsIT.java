@@ -385,13 +385,13 @@ class HostileClientsIT {
         int connects = 200;
         for (int i = 0; i < connects; i++) {
             try (RawMqtt client = raw("127.0.0.6")) {
-                client.send(0x10, connectOfMqtt3(utf8("refused" + i), utf8("a/#")));
+                client.send(0x10, connectOfMqtt3(utf8("refused" + i), utf8("a")));
                 assertThat(client.reason()).isPositive();
             }
         }
         await().untilAsserted(() -> {
             othersAreServed();
-            assertThat(live("io.hereabouts.bridge.hivemq.ConnectionHandler")).isLessThan(connects / 2);
+            assertThat(live("io.hereabouts.bridge.listener.ConnectionHandler")).isLessThan(connects / 2);
         });
     }
 

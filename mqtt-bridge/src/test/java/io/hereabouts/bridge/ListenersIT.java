@@ -85,7 +85,6 @@ class ListenersIT {
         }
     }
 
-    /** HiveMQ looks for a new key store only every ten seconds. */
     @Test
     @Tag("slow")
     void shouldUseARenewedCertificateWithoutARestart(@TempDir Path before, @TempDir Path after) throws Exception {

@@ -27,11 +27,11 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Creates keys and self-signed certificates with Bouncy Castle, which HiveMQ brings along. */
+/** Creates keys and self-signed certificates with Bouncy Castle. */
 public final class TestKeys {
 
     /**
-     * The password of all key stores. It contains the characters that are special in XML and in HiveMQ's placeholders.
+     * The password of all key stores. It contains characters that are special in many formats.
      */
     public static final String PASSWORD = "p<&>\"'$\\{x}";
 

@@ -66,7 +66,7 @@ class UnboundedWorkIT {
     }
 
     /**
-     * Asserts that other clients are served. HiveMQ chooses a thread by the client id, so several ids are needed to
+     * Asserts that other clients are served. Connections take turns among the event loops, so several are needed to
      * reach all threads.
      */
     @AfterEach

@@ -8,6 +8,7 @@ import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +91,11 @@ public record TrackerConfig(
      * @throws IllegalStateException if the file is unreadable or invalid
      */
     Optional<WatchedFile<TrackerFile>> watchFile(Consumer<String> reloads) {
-        return file.map(path ->
-                new WatchedFile<>("tracker.file", path, reload, text -> TrackerFile.parse(text, descriptors), reloads));
+        return file.map(path -> new WatchedFile<>(
+                "tracker.file",
+                path,
+                reload,
+                bytes -> TrackerFile.parse(new String(bytes, StandardCharsets.UTF_8), descriptors),
+                reloads));
     }
 }

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Finds out whether a disk is too full for a start. Kafka, RocksDB and HiveMQ report a full disk as some other error,
+ * Finds out whether a disk is too full for a start. Kafka and RocksDB report a full disk as some other error,
  * or halt the process. Stateless.
  */
 final class DiskSpace {

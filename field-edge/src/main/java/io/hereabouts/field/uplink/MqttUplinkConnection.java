@@ -155,11 +155,7 @@ final class MqttUplinkConnection implements UplinkConnection {
                 Mqtt5SubAck packet = refused.getMqttMessage();
                 answer.accept(new Verdict(
                         ReasonCode.of(packet.getReasonCodes().get(0).getCode()),
-                        // The final ". " is removed. The uplink's HiveMQ has appended it, and this edge's HiveMQ would
-                        // append it again in the SUBACK to the local client.
-                        packet.getReasonString()
-                                .map(text -> text.toString().replaceFirst("\\. $", ""))
-                                .orElse("")));
+                        packet.getReasonString().map(Object::toString).orElse("")));
             } else if (failure == null) {
                 answer.accept(Verdict.GRANTED);
             } else {

@@ -36,7 +36,7 @@ public record Listeners(
     /**
      * The TLS settings of the encrypted listeners.
      *
-     * @param keystore the edge's key and certificate, as PKCS #12 or JKS; HiveMQ checks the file for changes every 10 s
+     * @param keystore the edge's key and certificate, as PKCS #12 or JKS; read again when the file changes
      * @param keyPassword the password of the private key in the keystore
      * @param truststore the certificates against which client certificates are verified
      * @param client whether clients must present a certificate
@@ -125,7 +125,7 @@ public record Listeners(
         return ports.values().stream().sorted().map(port -> host + ":" + port).collect(Collectors.joining(", "));
     }
 
-    static boolean isEncrypted(MqttListener kind) {
+    public static boolean isEncrypted(MqttListener kind) {
         return kind == MqttListener.TLS || kind == MqttListener.SECURE_WEBSOCKET;
     }
 
@@ -156,7 +156,8 @@ public record Listeners(
         }
     }
 
-    static String key(MqttListener kind) {
+    /** Returns the name of the setting for the port of a listener. */
+    public static String key(MqttListener kind) {
         return switch (kind) {
             case TCP -> "mqtt.port";
             case TLS -> "mqtt.tls.port";

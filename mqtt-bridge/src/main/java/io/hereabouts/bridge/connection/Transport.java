@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network connection of one client, as the edge sees it after the CONNECT. This interface hides HiveMQ and Netty
+ * The network connection of one client, as the edge sees it after the CONNECT. This interface hides Netty
  * from the rest of the edge.
  *
  * <p>The edge first calls {@link #admit}, and then {@link #accept}. It may call {@link #refuse} in place of either.

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,7 +30,12 @@ public final class Devices implements AutoCloseable {
 
     private static WatchedFile<DevicesFile> watch(
             Path file, Duration reload, DescriptorLimits limits, Consumer<String> counter) {
-        return new WatchedFile<>("devices.file", file, reload, text -> DevicesFile.parse(text, limits), counter);
+        return new WatchedFile<>(
+                "devices.file",
+                file,
+                reload,
+                bytes -> DevicesFile.parse(new String(bytes, StandardCharsets.UTF_8), limits),
+                counter);
     }
 
     /**

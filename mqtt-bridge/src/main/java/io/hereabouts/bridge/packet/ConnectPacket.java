@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * A CONNECT packet (MQTT 5.0 §3.1). Values that the client did not send have their defaults.
  *
- * @param client the client id; HiveMQ has assigned one if the client sent none
+ * @param client the client id; the listener has assigned one if the client sent none
  * @param expirySeconds the Session Expiry Interval; for MQTT 3 it is 0 with Clean Session and 2^32 - 1 without
  * @param receiveMaximum 1 to 65,535
  * @param maxPacketBytes the largest packet that the client accepts

@@ -24,9 +24,9 @@ public final class EventLoopBarrier {
     private boolean isNewWait;
     private long bytesSinceWait;
 
-    /** Adds an event loop, and returns whether it is new. Thread-safe. */
-    public boolean add(Executor eventLoop) {
-        return eventLoops.add(eventLoop);
+    /** Adds an event loop. Thread-safe. */
+    public void add(Executor eventLoop) {
+        eventLoops.add(eventLoop);
     }
 
     /**
@@ -60,7 +60,7 @@ public final class EventLoopBarrier {
         try {
             return CompletableFuture.runAsync(() -> {}, eventLoop);
         } catch (RejectedExecutionException e) {
-            // The event loop rejects tasks once HiveMQ has stopped, so there is nothing to wait for.
+            // The event loop rejects tasks once it has stopped, so there is nothing to wait for.
             return CompletableFuture.completedFuture(null);
         }
     }

@@ -133,7 +133,7 @@ public final class Security {
         return access;
     }
 
-    /** Returns the budget that divides {@code mqtt.max-connections} among users. HiveMQ enforces the total. */
+    /** Returns the budget that divides {@code mqtt.max-connections} among users. The listener enforces the total. */
     public SharedBudget connections() {
         return connections;
     }

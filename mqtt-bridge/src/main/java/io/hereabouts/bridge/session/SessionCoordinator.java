@@ -85,7 +85,7 @@ final class SessionCoordinator implements OwnClaim.Driver {
     /** Begins to give an authenticated connection its session; see {@link SessionService#connect}. */
     void connect(ClientConnection connection) {
         String client = connection.request().client();
-        // HiveMQ has already closed the client's previous connection, but its notification may arrive later.
+        // The listener has already closed the client's previous connection, but its notification may arrive later.
         connectionOf(client)
                 .ifPresent(before -> close(before, false, before.request().expirySeconds()));
         if (draining) {

@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Options;
 
 /**
  * A simulated MQTT 5 client with a persistent session. It follows the protocol and records the messages that it

@@ -319,7 +319,7 @@ class SubscriptionsTest {
         activate(old, 1);
         PendingSubscription replacing = begin(wanted("c", "a", "id", "b"), 0);
         interests.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
-        activations.abort(replacing, "HiveMQ said no");
+        activations.abort(replacing, "the client has left");
         assertThat(log).endsWith("withdraw b a");
         assertThat(subscriptions.table().get(old.key())).isEqualTo(old);
         assertThat(interests.size()).isEqualTo(1);

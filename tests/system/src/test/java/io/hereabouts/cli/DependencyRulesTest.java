@@ -81,21 +81,22 @@ class DependencyRulesTest {
             .haveNameMatching(".*\\.(KafkaProducer|KafkaConsumer|Admin|TopicReader|EdgeProducer)");
 
     @ArchTest
-    static final ArchRule onlyTheBridgeSeesTheBroker = noClasses()
+    static final ArchRule onlyTheListenerOfTheEdgeSeesNetty = noClasses()
             .that()
-            .resideOutsideOfPackage("io.hereabouts.bridge..")
+            .resideInAPackage("io.hereabouts.bridge..")
+            .and()
+            .resideOutsideOfPackage("io.hereabouts.bridge.listener")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("com.hivemq.extension..", "com.hivemq.embedded..", "com.hivemq.configuration..");
+            .resideInAPackage("io.netty..");
 
     @ArchTest
-    static final ArchRule onlyOnePackageSeesTheInternalsOfTheBroker = noClasses()
+    static final ArchRule theEdgeUsesNoReflection = noClasses()
             .that()
-            .resideOutsideOfPackage("io.hereabouts.bridge.hivemq")
+            .resideInAPackage("io.hereabouts.bridge..")
             .should()
-            .dependOnClassesThat(resideInAPackage("com.hivemq..")
-                    .and(resideOutsideOfPackages(
-                            "com.hivemq.extension.sdk..", "com.hivemq.embedded", "com.hivemq.client..")));
+            .dependOnClassesThat()
+            .resideInAnyPackage("java.lang.reflect", "java.lang.invoke");
 
     @ArchTest
     static final ArchRule onlyTheHttpServersSeeJettyAndJavalin = noClasses()

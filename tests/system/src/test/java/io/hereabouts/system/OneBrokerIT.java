@@ -21,7 +21,6 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.metrics.HiveMQMetrics;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.testkit.mqtt.MqttPackets;
@@ -31,13 +30,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -59,29 +56,6 @@ class OneBrokerIT {
     @AfterAll
     void stop() {
         edges.close();
-    }
-
-    /**
-     * Asserts that HiveMQ itself stores no subscription, will, retained or queued message. The test's clients are still
-     * connected, or still have their sessions, when this runs.
-     */
-    @AfterEach
-    void assertThatHiveMqStoresNothing() {
-        for (Edge edge : List.of(edges.east, edges.west)) {
-            var metrics = edge.hivemq().metrics();
-            assertThat(List.of(HiveMQMetrics.SUBSCRIPTIONS_CURRENT.name(), HiveMQMetrics.WILL_MESSAGE_COUNT.name()))
-                    .allSatisfy(name -> assertThat(
-                                    Objects.requireNonNull(metrics.getCounters().get(name))
-                                            .getCount())
-                            .isZero());
-            assertThat(List.of(
-                            HiveMQMetrics.RETAINED_MESSAGES_CURRENT.name(),
-                            HiveMQMetrics.QUEUED_MESSAGES_MEMORY_PERSISTENCE_TOTAL_SIZE.name()))
-                    .allSatisfy(name -> assertThat(
-                                    Objects.requireNonNull(metrics.getGauges().get(name))
-                                            .getValue())
-                            .hasToString("0"));
-        }
     }
 
     @ParameterizedTest

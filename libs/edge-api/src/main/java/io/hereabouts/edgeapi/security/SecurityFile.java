@@ -11,6 +11,7 @@ import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,7 +37,11 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
     }
 
     @Override
-    public Policy parse(String text) throws InvalidDocumentException {
+    public Policy parse(byte[] content) throws InvalidDocumentException {
+        return parse(new String(content, StandardCharsets.UTF_8));
+    }
+
+    Policy parse(String text) throws InvalidDocumentException {
         return StrictObject.readYaml(text, "'users' and 'roles'", this::policy);
     }
 

@@ -2,11 +2,18 @@ package io.hereabouts.runtime.settings;
 
 import java.util.List;
 
-/** Thrown when a YAML or JSON document is invalid. The message lists all problems, ordered by line number. */
+/**
+ * Thrown when a document, such as a YAML or JSON file, is invalid. The message lists all problems, ordered by line
+ * number.
+ */
 public final class InvalidDocumentException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient List<String> problems;
+
+    public InvalidDocumentException(String problem) {
+        this(List.of(problem));
+    }
 
     InvalidDocumentException(List<String> problems) {
         super(

@@ -2,7 +2,6 @@ package io.hereabouts.runtime.settings;
 
 import io.hereabouts.runtime.ops.DaemonThreads;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +28,7 @@ public final class WatchedFile<T> implements AutoCloseable {
 
     /** The parser for the content of a watched file. */
     public interface Format<T> {
-        T parse(String text) throws InvalidDocumentException;
+        T parse(byte[] content) throws InvalidDocumentException;
 
         /** Returns another file that the content refers to. A change of that file also causes a reload. */
         default Optional<Path> included(T content) {
@@ -64,7 +63,7 @@ public final class WatchedFile<T> implements AutoCloseable {
         this.counter = counter;
         try {
             this.seen = Files.readAllBytes(path);
-            this.content = format.parse(new String(seen, StandardCharsets.UTF_8));
+            this.content = format.parse(seen);
             this.seenIncluded = included(content);
         } catch (IOException e) {
             throw new IllegalStateException(setting + " is '" + path + "', which cannot be read", e);
@@ -100,7 +99,7 @@ public final class WatchedFile<T> implements AutoCloseable {
                 lastProblem = "";
                 return;
             }
-            T next = format.parse(new String(file, StandardCharsets.UTF_8));
+            T next = format.parse(file);
             seenIncluded = included(next);
             seen = file;
             content = next;

@@ -1,17 +1,17 @@
-package io.hereabouts.bridge.hivemq;
+package io.hereabouts.bridge.listener;
 
-import com.hivemq.mqtt.message.pubcomp.PUBCOMP;
-import com.hivemq.mqtt.message.publish.PUBLISH;
-import com.hivemq.mqtt.message.pubrel.PUBREL;
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.connection.PublishIntake;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -19,32 +19,42 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Netty handler that passes the PUBLISH and PUBREL packets of a connection to the edge, and acknowledges the
- * PUBLISH packets in the order of their arrival (MQTT 5.0 §4.6).
+ * Passes the PUBLISH and PUBREL packets of a connection to the edge, and acknowledges the PUBLISH packets in the order
+ * of their arrival (MQTT 5.0 §4.6). Enforces the edge's Receive Maximum (§4.9).
  *
  * <p>If Kafka fails to store a message, the client is disconnected. The client then sends that message and the later
  * ones again, which keeps their order. Confined to the connection's event loop.
  */
-final class PublishHandler extends ChannelInboundHandlerAdapter {
+final class IncomingPublishes {
 
     /** A received PUBLISH whose PUBACK or PUBREC has not been sent yet. */
     private record Unanswered(int packetId, int qos, long receivedAtNanos, CompletableFuture<Void> stored) {}
 
+    private final EventExecutor loop;
+    private final ConnectionWriter writer;
     private final PublishIntake intake;
     private final boolean isMqtt3;
     private final Duration timeout;
     private final BiConsumer<ReasonCode, String> disconnect;
     private final Deque<Unanswered> unanswered = new ArrayDeque<>(2);
+
+    /** The packet ids of QoS 2 between their PUBREC and their PUBCOMP. They count against the Receive Maximum. */
+    private final Set<Integer> incomplete = new HashSet<>(0);
+
     private @Nullable Runnable whenDrained;
     private boolean ignoresPublishes;
     private boolean isTimerScheduled;
 
-    /**
-     * Creates the handler for one connection.
-     *
-     * @param timeout how long a PUBLISH may wait for Kafka's acknowledgement before the client is disconnected
-     */
-    PublishHandler(PublishIntake intake, boolean isMqtt3, Duration timeout, BiConsumer<ReasonCode, String> disconnect) {
+    /** @param timeout how long a PUBLISH may wait for Kafka's acknowledgement before the client is disconnected */
+    IncomingPublishes(
+            EventExecutor loop,
+            ConnectionWriter writer,
+            PublishIntake intake,
+            boolean isMqtt3,
+            Duration timeout,
+            BiConsumer<ReasonCode, String> disconnect) {
+        this.loop = loop;
+        this.writer = writer;
         this.intake = intake;
         this.isMqtt3 = isMqtt3;
         this.timeout = timeout;
@@ -60,34 +70,50 @@ final class PublishHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (message instanceof PUBLISH publish) {
-            if (!ignoresPublishes && !HiveMqInternals.isDisconnecting(ctx.channel())) {
-                received(ctx, publish);
-            }
-        } else if (message instanceof PUBREL pubrel) {
-            int packetId = pubrel.getPacketIdentifier();
-            var unused = intake.released(packetId)
-                    .thenRunAsync(() -> HiveMqInternals.sendIfOpen(ctx, new PUBCOMP(packetId)), ctx.executor());
-        } else {
-            ctx.fireChannelRead(message);
+    void receive(Inbound.Publish publish) {
+        if (ignoresPublishes) {
+            return;
         }
-    }
-
-    private void received(ChannelHandlerContext ctx, PUBLISH publish) {
-        int qos = publish.getQoS().getQosNumber();
-        CompletableFuture<Void> stored = intake.received(publish.getPacketIdentifier(), Packets.decode(publish));
+        int qos = publish.message().qos();
+        if (qos > 0 && exceedsReceiveMaximum(publish.packetId())) {
+            ignoresPublishes = true;
+            disconnect.accept(
+                    ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
+                    "the client has more than " + EdgeConfig.RECEIVE_MAXIMUM + " unacknowledged messages");
+            return;
+        }
+        CompletableFuture<Void> stored = intake.received(publish.packetId(), publish.message());
         if (qos == 0) {
             return;
         }
         // After a failure that ends the connection, the client will send this message again. Later messages are
         // ignored, so that they cannot overtake it.
         ignoresPublishes |= stored.isCompletedExceptionally() && !canAcknowledge(failureOf(stored));
-        unanswered.add(new Unanswered(publish.getPacketIdentifier(), qos, System.nanoTime(), stored));
+        unanswered.add(new Unanswered(publish.packetId(), qos, loop.ticker().nanoTime(), stored));
         if (unanswered.size() == 1) {
-            answer(ctx);
+            answer();
         }
+    }
+
+    private boolean exceedsReceiveMaximum(int packetId) {
+        if (isMqtt3) {
+            return false;
+        }
+        // A repeated PUBLISH of QoS 2 moves back from the incomplete messages to the unanswered ones.
+        if (!incomplete.isEmpty()) {
+            incomplete.remove(packetId);
+        }
+        return unanswered.size() + incomplete.size() >= EdgeConfig.RECEIVE_MAXIMUM;
+    }
+
+    /** Processes a PUBREL, and sends the PUBCOMP once the release is stored. */
+    void release(int packetId) {
+        var unused = intake.released(packetId)
+                .thenRun(() -> writer.executeIfOpen(() -> {
+                    incomplete.remove(packetId);
+                    writer.acknowledge(MqttMessageType.PUBCOMP, packetId, ReasonCode.SUCCESS, "");
+                    writer.flush();
+                }));
     }
 
     /**
@@ -105,26 +131,26 @@ final class PublishHandler extends ChannelInboundHandlerAdapter {
      * Writes the acknowledgements that are ready, in order. If a PUBLISH is still pending, arranges to run again when
      * that PUBLISH completes.
      */
-    private void answer(ChannelHandlerContext ctx) {
-        if (!HiveMqInternals.isOpen(ctx.channel())) {
+    private void answer() {
+        if (!writer.isOpen()) {
             return;
         }
         while (!unanswered.isEmpty() && unanswered.element().stored().isDone()) {
-            write(ctx, unanswered.remove());
+            write(unanswered.remove());
         }
-        ctx.flush();
+        writer.flush();
         if (!unanswered.isEmpty()) {
             var unused =
-                    unanswered.element().stored().whenCompleteAsync((done, failure) -> answer(ctx), ctx.executor());
+                    unanswered.element().stored().whenComplete((done, failure) -> writer.executeIfOpen(this::answer));
             if (!isTimerScheduled) {
-                checkTimeout(ctx);
+                checkTimeout();
             }
         } else if (whenDrained != null) {
             whenDrained.run();
         }
     }
 
-    private void write(ChannelHandlerContext ctx, Unanswered publish) {
+    private void write(Unanswered publish) {
         ReasonCode code = ReasonCode.SUCCESS;
         String reason = "";
         if (publish.stored().isCompletedExceptionally()) {
@@ -136,18 +162,21 @@ final class PublishHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             code = ((RefusedException) failure).reason().code();
+        } else if (publish.qos() == 2 && !isMqtt3) {
+            incomplete.add(publish.packetId());
         }
-        var unused = ctx.write(Packets.acknowledgement(publish.qos(), publish.packetId(), code, reason));
+        writer.acknowledge(
+                publish.qos() == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC, publish.packetId(), code, reason);
     }
 
-    private void checkTimeout(ChannelHandlerContext ctx) {
+    private void checkTimeout() {
         Unanswered oldest = unanswered.peek();
-        isTimerScheduled =
-                oldest != null && !oldest.stored().isDone() && ctx.channel().isActive();
+        isTimerScheduled = oldest != null && !oldest.stored().isDone() && writer.isOpen();
         if (oldest != null && isTimerScheduled) {
-            long left = oldest.receivedAtNanos() + timeout.toNanos() - System.nanoTime();
+            long left =
+                    oldest.receivedAtNanos() + timeout.toNanos() - loop.ticker().nanoTime();
             if (left > 0) {
-                var unused = ctx.executor().schedule(() -> checkTimeout(ctx), left, TimeUnit.NANOSECONDS);
+                var unused = loop.schedule(this::checkTimeout, left, TimeUnit.NANOSECONDS);
             } else {
                 fail("timed out after " + timeout.toMillis() + " ms");
             }

@@ -1,8 +1,8 @@
-package io.hereabouts.bridge.hivemq;
+package io.hereabouts.bridge.listener;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.AbstractChannel;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -11,12 +11,11 @@ import io.netty.handler.codec.ProtocolDetectionState;
 import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.handler.codec.haproxy.HAProxyProtocolException;
+import io.netty.util.AttributeKey;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.List;
 
 /**
@@ -24,16 +23,14 @@ import java.util.List;
  * href="https://www.haproxy.org/download/2.6/doc/proxy-protocol.txt">PROXY protocol</a>, version 1 or 2, before any TLS
  * or WebSocket data.
  *
- * <p>The source address in the header becomes the channel's remote address, so that both HiveMQ and the edge see the
- * client's address. A header without an IP address, such as that of a health check, leaves the address unchanged.
+ * <p>The source address in the header becomes the {@link #clientAddress}. A header without an IP address, such as that
+ * of a health check, leaves the address of the socket in effect.
  *
- * <p>The handler removes itself from the pipeline after the header. If a connection sends nothing, HiveMQ's timeouts
- * close it. Confined to the channel's event loop.
+ * <p>The handler removes itself from the pipeline after the header. Confined to the channel's event loop.
  */
 final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
 
-    /** The private field in which Netty caches the result of {@link Channel#remoteAddress}. */
-    private static final VarHandle REMOTE_ADDRESS = remoteAddress();
+    private static final AttributeKey<InetAddress> SOURCE = AttributeKey.valueOf(ProxyHeaderHandler.class, "source");
 
     private final Runnable onRefusal;
     private boolean refused;
@@ -43,19 +40,32 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Adds the handlers for the PROXY header at the front of a new channel's pipeline.
+     * Returns this handler, preceded by the decoders that it needs.
      *
      * @param onRefusal runs once if the channel is closed because it does not begin with a valid header
      */
-    static void install(Channel channel, Runnable onRefusal) {
-        channel.pipeline().addFirst(new Signature(), new HAProxyMessageDecoder(), new ProxyHeaderHandler(onRefusal));
+    static ChannelHandler[] withDecoders(Runnable onRefusal) {
+        return new ChannelHandler[] {new Signature(), new HAProxyMessageDecoder(), new ProxyHeaderHandler(onRefusal)};
+    }
+
+    /** Returns the IP address in the channel's PROXY header, or else that of its socket, or else an empty string. */
+    static String clientAddress(Channel channel) {
+        if (channel.hasAttr(SOURCE)) {
+            return channel.attr(SOURCE).get().getHostAddress();
+        }
+        return channel.remoteAddress() instanceof InetSocketAddress socket
+                ? socket.getAddress().getHostAddress()
+                : "";
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (!refused && message instanceof HAProxyMessage header) {
             switch (header.proxiedProtocol().addressFamily()) {
-                case AF_IPv4, AF_IPv6 -> REMOTE_ADDRESS.setVolatile(ctx.channel(), source(header));
+                case AF_IPv4, AF_IPv6 ->
+                    ctx.channel()
+                            .attr(SOURCE)
+                            .set(NetUtil.createInetAddressFromIpAddressString(header.sourceAddress()));
                 case AF_UNIX, AF_UNSPEC -> {}
             }
             ctx.pipeline().remove(this);
@@ -70,20 +80,6 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
         }
         refused = true;
         var unused = ctx.close();
-    }
-
-    private static InetSocketAddress source(HAProxyMessage header) {
-        return new InetSocketAddress(
-                NetUtil.createInetAddressFromIpAddressString(header.sourceAddress()), header.sourcePort());
-    }
-
-    private static VarHandle remoteAddress() {
-        try {
-            return MethodHandles.privateLookupIn(AbstractChannel.class, MethodHandles.lookup())
-                    .findVarHandle(AbstractChannel.class, "remoteAddress", SocketAddress.class);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Cannot access the remote address of Netty's channels", e);
-        }
     }
 
     /**

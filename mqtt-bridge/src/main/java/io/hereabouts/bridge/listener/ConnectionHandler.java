@@ -1,0 +1,364 @@
+package io.hereabouts.bridge.listener;
+
+import static io.hereabouts.bridge.listener.InvalidPacketException.protocolError;
+
+import io.hereabouts.bridge.connection.PublishIntake;
+import io.hereabouts.bridge.connection.SubscribeIntake;
+import io.hereabouts.bridge.connection.Transport;
+import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.packet.ConnectPacket;
+import io.hereabouts.bridge.packet.MqttProtocol;
+import io.hereabouts.bridge.publish.Backpressure;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The last handler of a connection's pipeline, and the {@link Transport} that the edge uses for the connection.
+ *
+ * <pre>
+ * AWAITING_CONNECT → AUTHENTICATING → AWAITING_SESSION → ACCEPTED, and from each of these states → ENDED
+ * </pre>
+ *
+ * <p>Reading pauses from the CONNECT until the CONNACK, so no later packet is decoded before the client is accepted.
+ * The connection ends as soon as either side has decided so, even if its socket stays open a little longer. All state
+ * is confined to the connection's event loop.
+ */
+final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Transport {
+
+    /** The time from the start of a connection until its CONNECT must have arrived, including all handshakes. */
+    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
+
+    private enum State {
+        AWAITING_CONNECT,
+        /** The edge checks the CONNECT, or an earlier connection with the same client id has not ended yet. */
+        AUTHENTICATING,
+        /** {@link Listener#opened} has been called. */
+        AWAITING_SESSION,
+        ACCEPTED,
+        ENDED
+    }
+
+    /** The fields of the CONNECT that are needed later. The others, such as the password and the will, are not kept. */
+    private record Terms(
+            String client, boolean hasAssignedId, MqttProtocol protocol, int keepAliveSeconds, int receiveMaximum) {
+        @Nullable
+        String assignedId() {
+            return hasAssignedId ? client : null;
+        }
+    }
+
+    /** The parts that process the packets of an accepted client. */
+    private record Accepted(
+            KeepAlive keepAlive, RequestOrder requests, IncomingPublishes incoming, OutgoingPublishes outgoing) {}
+
+    private final Channel channel;
+    private final PacketFramer framer;
+    private final ConnectionWriter writer;
+    private final ConnectedClients clients;
+    private final Duration publishTimeout;
+    private final InstantSource clock;
+    private final Consumer<String> refusals;
+    private final BiConsumer<ConnectPacket, Transport> edge;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final Future<?> connectTimeout;
+    private State state = State.AWAITING_CONNECT;
+    private @Nullable Terms terms;
+    private @Nullable Listener listener;
+    private @Nullable Accepted accepted;
+    private Inbound.@Nullable Disconnect disconnect;
+    private long expirySeconds;
+
+    ConnectionHandler(
+            Channel channel,
+            PacketFramer framer,
+            ConnectedClients clients,
+            Duration publishTimeout,
+            InstantSource clock,
+            Consumer<String> refusals,
+            BiConsumer<ConnectPacket, Transport> edge) {
+        this.channel = channel;
+        this.framer = framer;
+        this.writer = new ConnectionWriter(channel);
+        this.clients = clients;
+        this.publishTimeout = publishTimeout;
+        this.clock = clock;
+        this.refusals = refusals;
+        this.edge = edge;
+        this.connectTimeout =
+                channel.eventLoop().schedule(this::connectTimedOut, CONNECT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private void connectTimedOut() {
+        refusals.accept("no_connect");
+        writer.close();
+        end();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof MqttProtocol protocol) {
+            writer.use(protocol);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object packet) {
+        if (state == State.AWAITING_CONNECT) {
+            connect((Inbound.Connect) packet);
+        } else if (state == State.ACCEPTED) {
+            process((Inbound) packet, Objects.requireNonNull(accepted));
+        }
+    }
+
+    private void connect(Inbound.Connect connect) {
+        ConnectPacket packet = connect.packet();
+        state = State.AUTHENTICATING;
+        connectTimeout.cancel(false);
+        framer.pause(true);
+        writer.use(connect);
+        terms = new Terms(
+                packet.client(),
+                connect.hasAssignedId(),
+                packet.protocol(),
+                connect.keepAliveSeconds(),
+                packet.receiveMaximum());
+        expirySeconds = packet.expirySeconds();
+        if (!writer.fitsConnack(terms.assignedId())) {
+            throw new InvalidPacketException(ReasonCode.PACKET_TOO_LARGE, "the Maximum Packet Size is too small");
+        }
+        edge.accept(packet, this);
+    }
+
+    private void process(Inbound packet, Accepted parts) {
+        if (packet instanceof Inbound.Disconnect received) {
+            if (expirySeconds == 0 && Objects.requireNonNullElse(received.expirySeconds(), 0L) != 0) {
+                throw protocolError("a DISCONNECT must not set a Session Expiry Interval if that of the CONNECT was 0");
+            }
+            disconnect = received;
+            expirySeconds = Objects.requireNonNullElse(received.expirySeconds(), expirySeconds);
+            parts.requests().add(received);
+            framer.stop();
+        } else if (packet instanceof Inbound.Request request) {
+            parts.requests().add(request);
+        } else if (packet instanceof Inbound.Acknowledge received) {
+            parts.outgoing().acknowledged(received.acknowledgement());
+        } else if (packet instanceof Inbound.Release release) {
+            parts.incoming().release(release.packetId());
+            parts.requests().updatePause();
+        } else {
+            writer.pingResponse();
+            writer.flush();
+            parts.requests().updatePause();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (accepted != null) {
+            accepted.keepAlive().extend();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (accepted != null) {
+            accepted.requests().updatePause();
+        }
+    }
+
+    @Override
+    public String address() {
+        return ProxyHeaderHandler.clientAddress(channel);
+    }
+
+    @Override
+    public Optional<X509Certificate> certificate() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        try {
+            return tls == null
+                    ? Optional.empty()
+                    : Optional.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void admit(Listener admitted) {
+        writer.executeIfOpen(() -> {
+            var free = clients.add(Objects.requireNonNull(terms).client(), this, ended);
+            if (free.isEmpty()) {
+                refusals.accept("max_connections");
+                close(ReasonCode.QUOTA_EXCEEDED, "the edge has reached mqtt.max-connections");
+                return;
+            }
+            var unused = free.get()
+                    .thenRun(() -> writer.executeIfOpen(() -> {
+                        state = State.AWAITING_SESSION;
+                        listener = admitted;
+                        admitted.opened();
+                    }));
+        });
+    }
+
+    @Override
+    public void raisePacketLimit(int bytes) {
+        writer.executeIfOpen(() -> framer.raiseLimit(bytes));
+    }
+
+    @Override
+    public void accept(
+            boolean sessionPresent,
+            Backpressure.Publisher publisher,
+            PublishIntake publishes,
+            SubscribeIntake subscriptions) {
+        writer.executeIfOpen(() -> {
+            Terms agreed = Objects.requireNonNull(terms);
+            EventExecutor loop = channel.eventLoop();
+            var keepAlive = new KeepAlive(channel, writer, agreed.keepAliveSeconds(), this::keepAliveExpired);
+            var incoming = new IncomingPublishes(
+                    loop, writer, publishes, agreed.protocol().isMqtt3(), publishTimeout, this::disconnect);
+            var outgoing = new OutgoingPublishes(
+                    loop, writer, Objects.requireNonNull(listener)::acknowledged, agreed.receiveMaximum(), clock);
+            var requests =
+                    new RequestOrder(framer, writer, keepAlive, publisher, incoming, subscriptions, this::clientLeft);
+            accepted = new Accepted(keepAlive, requests, incoming, outgoing);
+            state = State.ACCEPTED;
+            channel.pipeline().remove(UnauthenticatedBytes.class);
+            // The CONNACK of MQTT 3.1 has no Session Present flag.
+            boolean isPresent = sessionPresent && !agreed.protocol().version().equals("3.1");
+            writer.connack(isPresent, agreed.assignedId(), framer.maxPacketBytes());
+            writer.flush();
+            framer.pause(false);
+        });
+    }
+
+    private void keepAliveExpired() {
+        refusals.accept("keep_alive");
+        close(ReasonCode.KEEP_ALIVE_TIMEOUT, "the client has sent nothing for 1.5 times its Keep Alive");
+    }
+
+    private void clientLeft() {
+        writer.close();
+        end();
+    }
+
+    @Override
+    public void refuse(ReasonCode code, String reason) {
+        disconnect(code, reason);
+    }
+
+    @Override
+    public void send(List<Outbound> packets, @Nullable Runnable written) {
+        writer.executeIfOpen(() -> Objects.requireNonNull(accepted).outgoing().send(packets, written));
+    }
+
+    @Override
+    public void disconnect(ReasonCode code, String reason) {
+        writer.executeIfOpen(() -> close(code, reason));
+    }
+
+    @Override
+    public void drain() {
+        writer.executeIfOpen(() -> Objects.requireNonNull(accepted)
+                .incoming()
+                .drain(() -> disconnect(ReasonCode.SERVER_SHUTTING_DOWN, "the edge is stopping, connect again")));
+    }
+
+    private void close(ReasonCode code, String reason) {
+        // A DISCONNECT must not precede the CONNACK (MQTT 5.0 §3.14).
+        if (state == State.ACCEPTED) {
+            writer.disconnect(code, reason);
+        } else {
+            writer.refuse(code, reason);
+        }
+        end();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (state == State.ENDED) {
+            return;
+        }
+        if (cause instanceof InvalidPacketException fault) {
+            LOG.debug("Closing the connection from {}: {}", address(), fault.getMessage());
+            refusals.accept(fault.code() == ReasonCode.SERVER_BUSY ? "busy" : "invalid_packet");
+            if (state != State.ACCEPTED) {
+                writer.refuse(fault);
+            }
+            close(fault.code(), String.valueOf(fault.getMessage()));
+        } else if (cause instanceof IOException || cause instanceof DecoderException) {
+            // The network, TLS or WebSocket has failed. The packets that have arrived take effect in channelInactive.
+            LOG.debug("The connection from {} has failed: {}", address(), cause.toString());
+            writer.close();
+        } else {
+            LOG.error("Failed to serve the connection from {}", address(), cause);
+            refusals.accept("bug");
+            close(ReasonCode.UNSPECIFIED_ERROR, "internal error");
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (state == State.ACCEPTED) {
+            Accepted parts = Objects.requireNonNull(accepted);
+            parts.requests().publishHeld();
+            if (disconnect == null && parts.keepAlive().wasPausedRecently()) {
+                LOG.warn(
+                        "The connection of client {} was lost under backpressure;"
+                                + " its unread messages of QoS 0 are lost",
+                        Objects.requireNonNull(terms).client());
+            }
+        }
+        end();
+    }
+
+    /** Tells the edge that the connection has ended, and lets the next connection of the client id proceed. */
+    private void end() {
+        if (state == State.ENDED) {
+            return;
+        }
+        state = State.ENDED;
+        connectTimeout.cancel(false);
+        framer.stop();
+        try {
+            if (accepted != null) {
+                if (disconnect != null) {
+                    // The client has left, and will not send these messages again.
+                    accepted.requests().publishHeld();
+                }
+                accepted.requests().close();
+                accepted.outgoing().report();
+                accepted.keepAlive().cancel();
+            }
+            if (listener != null) {
+                listener.closed(disconnect != null && disconnect.isNormal(), expirySeconds);
+            }
+        } finally {
+            ended.complete(null);
+        }
+    }
+}

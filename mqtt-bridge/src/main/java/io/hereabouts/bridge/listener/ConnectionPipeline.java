@@ -1,0 +1,105 @@
+package io.hereabouts.bridge.listener;
+
+import io.hereabouts.bridge.config.Listeners;
+import io.hereabouts.bridge.connection.Transport;
+import io.hereabouts.bridge.packet.ConnectPacket;
+import io.hereabouts.bridge.runtime.SharedBudget;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.mqtt.MqttDecoder;
+import io.netty.handler.codec.mqtt.MqttEncoder;
+import io.netty.handler.ssl.SslContext;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Builds the Netty pipeline of each new connection, and holds the state that an edge's connections share. Thread-safe.
+ */
+final class ConnectionPipeline {
+
+    /**
+     * Reads are small, because the unprocessed rest of a read stays in memory while backpressure pauses a connection,
+     * and all connections may be paused at once.
+     */
+    private static final AdaptiveRecvByteBufAllocator READ_SIZES = smallReads();
+
+    /** The length of the longest MQTT string. MQTT 3.1 allows only 23 characters, but many of its clients send more. */
+    private static final int MAX_CLIENT_ID = 65_535;
+
+    private final Listeners listeners;
+    private final int maxPacketBytes;
+    private final Duration publishTimeout;
+    private final Supplier<SslContext> tls;
+    private final InstantSource clock;
+    private final Consumer<String> refusals;
+    private final BiConsumer<ConnectPacket, Transport> edge;
+    private final ConnectedClients clients;
+    private final SharedBudget unauthenticatedMemory = new SharedBudget(UnauthenticatedBytes.SHARED_BYTES);
+
+    /**
+     * @param publishTimeout how long a PUBLISH may wait for Kafka before its client is disconnected
+     * @param tls returns the current keys; called only for encrypted listeners
+     * @param refusals counts a connection that the listener has closed, by the reason
+     * @param edge receives each valid CONNECT, on the connection's event loop
+     */
+    ConnectionPipeline(
+            Listeners listeners,
+            int maxPacketBytes,
+            Duration publishTimeout,
+            Supplier<SslContext> tls,
+            InstantSource clock,
+            Consumer<String> refusals,
+            BiConsumer<ConnectPacket, Transport> edge) {
+        this.listeners = listeners;
+        this.maxPacketBytes = maxPacketBytes;
+        this.publishTimeout = publishTimeout;
+        this.tls = tls;
+        this.clock = clock;
+        this.refusals = refusals;
+        this.edge = edge;
+        this.clients = new ConnectedClients(listeners.maxConnections());
+    }
+
+    private static AdaptiveRecvByteBufAllocator smallReads() {
+        var sizes = new AdaptiveRecvByteBufAllocator(/* minimum= */ 64, /* initial= */ 2 << 10, /* maximum= */ 8 << 10);
+        sizes.maxMessagesPerRead(8);
+        return sizes;
+    }
+
+    /** Adds the handlers of a connection, in the order in which received bytes pass through them. */
+    void install(Channel channel, MqttListener kind) {
+        channel.config().setRecvByteBufAllocator(READ_SIZES);
+        ChannelPipeline pipeline = channel.pipeline();
+
+        // These handlers see the bytes of the socket.
+        pipeline.addLast(new LingeringClose(), StrictPause.INSTANCE);
+        pipeline.addLast(new UnauthenticatedBytes(maxPacketBytes, unauthenticatedMemory));
+
+        // These handlers remove the protocols that carry MQTT.
+        if (listeners.proxyProtocol()) {
+            pipeline.addLast(ProxyHeaderHandler.withDecoders(() -> refusals.accept("no_proxy_header")));
+        }
+        if (Listeners.isEncrypted(kind)) {
+            pipeline.addLast(tls.get().newHandler(channel.alloc()));
+        }
+        if (kind == MqttListener.WEBSOCKET || kind == MqttListener.SECURE_WEBSOCKET) {
+            pipeline.addLast(new HttpServerCodec(), new HttpObjectAggregator(/* maxContentLength= */ 0));
+            pipeline.addLast(new MqttOverWebSocket(listeners.path()));
+        }
+
+        // These handlers turn the stream of bytes into valid packets.
+        var decoder = new MqttDecoder(maxPacketBytes, MAX_CLIENT_ID);
+        var framer = new PacketFramer(maxPacketBytes, decoder);
+        pipeline.addLast(framer, decoder, MqttEncoder.INSTANCE, new PacketReader());
+
+        // This handler passes the packets to the edge, and sends the edge's answers and deliveries.
+        pipeline.addLast(new ConnectionHandler(channel, framer, clients, publishTimeout, clock, refusals, edge));
+    }
+}

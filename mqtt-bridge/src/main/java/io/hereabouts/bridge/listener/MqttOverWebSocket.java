@@ -1,0 +1,74 @@
+package io.hereabouts.bridge.listener;
+
+import static io.hereabouts.bridge.listener.InvalidPacketException.protocolError;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolConfig;
+import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.util.List;
+
+/**
+ * Performs the WebSocket handshake, and then converts between binary frames and a stream of bytes (MQTT 5.0 §6). A
+ * frame may contain several MQTT packets, or a part of one. Confined to the connection's event loop.
+ */
+final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
+
+    /**
+     * Twice the largest {@code mqtt.max-packet}, so that a packet just beyond that limit still gets its reason code.
+     */
+    private static final int MAX_FRAME_BYTES = 2 * EdgeConfig.MAX_PACKET;
+
+    MqttOverWebSocket(String path) {
+        super(WebSocketServerProtocolConfig.newBuilder()
+                .websocketPath(path)
+                // The URL may have a query.
+                .checkStartsWith(true)
+                .subprotocols("mqtt,mqttv3.1")
+                .maxFramePayloadLength(MAX_FRAME_BYTES)
+                .withUTF8Validator(false)
+                .build());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+        if (message instanceof HttpRequest) {
+            // The handshake has not taken the request, because it has another path.
+            ReferenceCountUtil.release(message);
+            ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_0, HttpResponseStatus.NOT_FOUND))
+                    .addListener(ChannelFutureListener.CLOSE);
+        } else {
+            super.channelRead(ctx, message);
+        }
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, WebSocketFrame frame, List<Object> out) throws Exception {
+        if (frame instanceof BinaryWebSocketFrame || frame instanceof ContinuationWebSocketFrame) {
+            out.add(frame.content().retain());
+        } else if (frame instanceof TextWebSocketFrame) {
+            throw protocolError("MQTT must be sent in binary WebSocket frames");
+        } else if (ctx.channel().isWritable() || !(frame instanceof PingWebSocketFrame)) {
+            // A client that does not read gets no pong, because the pongs would fill the memory.
+            super.decode(ctx, frame, out);
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) throws Exception {
+        super.write(ctx, message instanceof ByteBuf bytes ? new BinaryWebSocketFrame(bytes) : message, promise);
+    }
+}

@@ -1,0 +1,146 @@
+package io.hereabouts.bridge.listener;
+
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.config.Listeners;
+import io.hereabouts.bridge.connection.Connections;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.runtime.ops.AddressAdvice;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.settings.WatchedFile;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** The listening sockets of an edge, and the event loops that serve its MQTT connections. Thread-safe. */
+public final class MqttServer implements AutoCloseable {
+
+    private static final int PROBE_TIMEOUT_MILLIS = 2_000;
+    private static final long SHUTDOWN_SECONDS = 5;
+
+    private final EventLoopGroup acceptor;
+    private final EventLoopGroup eventLoops;
+    private final Optional<WatchedFile<SslContext>> tls;
+    private final Map<MqttListener, InetSocketAddress> addresses = new EnumMap<>(MqttListener.class);
+
+    private MqttServer(EdgeConfig config) {
+        Duration reload = config.settings().security().reload();
+        this.tls = config.listeners().tls().map(settings -> TlsKeys.watch(settings, reload));
+        this.acceptor = threads(1, config.clientId("acceptor"));
+        this.eventLoops = threads(Runtime.getRuntime().availableProcessors(), config.clientId("mqtt"));
+    }
+
+    private static EventLoopGroup threads(int count, String name) {
+        return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name), NioIoHandler.newFactory());
+    }
+
+    /**
+     * Opens the listeners of an edge, and returns when they accept connections.
+     *
+     * @throws IllegalStateException if an address is in use, or a keystore is invalid; the message names the setting
+     */
+    public static MqttServer start(
+            EdgeConfig config, InstantSource clock, EdgeMetrics metrics, Connections connections) {
+        var server = new MqttServer(config);
+        Listeners listeners = config.listeners();
+        var pipeline = new ConnectionPipeline(
+                listeners,
+                config.settings().mqtt().maxPacket(),
+                config.edgeSettings().publishTimeout(),
+                () -> server.tls.orElseThrow().content(),
+                clock,
+                reason -> metrics.refused("connection", reason),
+                connections::connect);
+        try {
+            listeners.ports().forEach((kind, port) -> server.bind(listeners.host(), port, kind, pipeline));
+            return server;
+        } catch (RuntimeException e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    private void bind(String host, int port, MqttListener kind, ConnectionPipeline pipeline) {
+        ChannelFuture bound = new ServerBootstrap()
+                .group(acceptor, eventLoops)
+                .channel(NioServerSocketChannel.class)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        pipeline.install(channel, kind);
+                    }
+                })
+                .bind(host, port)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IllegalStateException(
+                    AddressAdvice.cannotListen(host, port, "mqtt", Listeners.key(kind), bound.cause()), bound.cause());
+        }
+        addresses.put(kind, (InetSocketAddress) bound.channel().localAddress());
+    }
+
+    /** Returns the port that each listener is bound to, in the order of {@link MqttListener}. */
+    public Map<MqttListener, Integer> ports() {
+        Map<MqttListener, Integer> ports = new EnumMap<>(MqttListener.class);
+        addresses.forEach((kind, address) -> ports.put(kind, address.getPort()));
+        return ports;
+    }
+
+    /** Returns the port of the first listener, in the order of {@link MqttListener}. */
+    public int port() {
+        return ports().values().iterator().next();
+    }
+
+    /** Returns the threads that read from the connections and write to them. There is one for each core. */
+    public List<Executor> eventLoops() {
+        List<Executor> all = new ArrayList<>();
+        eventLoops.forEach(all::add);
+        return all;
+    }
+
+    /** Opens a connection to the first listener, and returns the reason if that fails. Blocks for up to 2 s. */
+    public Optional<String> notReady() {
+        InetSocketAddress address = addresses.values().iterator().next();
+        if (address.getAddress().isAnyLocalAddress()) {
+            address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(address, PROBE_TIMEOUT_MILLIS);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("MQTT clients cannot connect to " + address + ": " + e.getMessage());
+        }
+    }
+
+    /** Closes the listeners and then all connections, without a DISCONNECT. */
+    @Override
+    public void close() {
+        for (EventLoopGroup group : List.of(acceptor, eventLoops)) {
+            group.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
+                    .awaitUninterruptibly(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+        }
+        tls.ifPresent(WatchedFile::close);
+    }
+}

@@ -1,0 +1,110 @@
+package io.hereabouts.bridge.listener;
+
+import io.hereabouts.bridge.connection.Transport;
+import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.delivery.Outbound;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the packets of a session's outbox, and reports the client's acknowledgements.
+ *
+ * <p>A client can reconnect with a Receive Maximum that is lower than the number of its unacknowledged messages. The
+ * PUBLISH packets that would exceed that maximum are therefore held back (MQTT 5.0 §4.9). Confined to the connection's
+ * event loop.
+ */
+final class OutgoingPublishes {
+
+    private record Held(Outbound publish, @Nullable Runnable written) {}
+
+    private final Executor loop;
+    private final ConnectionWriter writer;
+    private final Consumer<List<Acknowledgement>> listener;
+    private final int receiveMaximum;
+    private final InstantSource clock;
+
+    /**
+     * The packet ids that were sent and are not yet acknowledged. This is a {@code HashSet}, because a set with open
+     * addressing would take linear time to remove one of many consecutive ids.
+     */
+    private final Set<Integer> unacknowledged = new HashSet<>(2);
+
+    private final Deque<Held> held = new ArrayDeque<>(0);
+    private List<Acknowledgement> acknowledgements = new ArrayList<>(0);
+
+    /** @param listener receives the acknowledgements in batches, one for each read from the socket */
+    OutgoingPublishes(
+            Executor loop,
+            ConnectionWriter writer,
+            Consumer<List<Acknowledgement>> listener,
+            int receiveMaximum,
+            InstantSource clock) {
+        this.loop = loop;
+        this.writer = writer;
+        this.listener = listener;
+        this.receiveMaximum = receiveMaximum;
+        this.clock = clock;
+    }
+
+    /** Writes packets in order; see {@link Transport#send}. */
+    void send(List<Outbound> packets, @Nullable Runnable written) {
+        long now = clock.millis();
+        for (int i = 0; i < packets.size(); i++) {
+            Outbound packet = packets.get(i);
+            Runnable callback = i == packets.size() - 1 ? written : null;
+            if (!(packet instanceof Outbound.Publish publish)) {
+                // A resent PUBREL counts against the Receive Maximum too, although its PUBLISH was sent on an earlier
+                // connection.
+                unacknowledged.add(packet.packetId());
+                writer.deliver(packet, now, callback);
+            } else if (publish.recipient().qos() == 0) {
+                writer.deliver(packet, now, callback);
+            } else {
+                held.add(new Held(packet, callback));
+                writeHeld(now);
+            }
+        }
+        writer.flush();
+    }
+
+    private void writeHeld(long now) {
+        while (!held.isEmpty() && unacknowledged.size() < receiveMaximum) {
+            Held next = held.remove();
+            unacknowledged.add(next.publish().packetId());
+            writer.deliver(next.publish(), now, next.written());
+        }
+    }
+
+    void acknowledged(Acknowledgement acknowledgement) {
+        if (acknowledgements.isEmpty()) {
+            loop.execute(this::report);
+        }
+        acknowledgements.add(acknowledgement);
+        if (acknowledgement.kind() == Acknowledgement.Kind.COMPLETED
+                && unacknowledged.remove(acknowledgement.packetId())
+                && !held.isEmpty()) {
+            writeHeld(clock.millis());
+            writer.flush();
+        }
+    }
+
+    /**
+     * Passes the collected acknowledgements to the listener. Call it before the end of the connection is reported, or
+     * the session would send the last acknowledged messages again.
+     */
+    void report() {
+        if (!acknowledgements.isEmpty()) {
+            List<Acknowledgement> all = acknowledgements;
+            acknowledgements = new ArrayList<>();
+            listener.accept(all);
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.hereabouts.bridge.listener;
+
+import static io.hereabouts.bridge.listener.InvalidPacketException.malformed;
+import static io.hereabouts.bridge.listener.InvalidPacketException.protocolError;
+
+import io.hereabouts.bridge.packet.MqttProtocol;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.mqtt.MqttDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Splits the bytes of a connection into whole packets, and passes those that satisfy {@link RawPackets} to Netty's
+ * decoder. A packet that is too large is refused as soon as its length has arrived.
+ *
+ * <p>The first packet must be a CONNECT. The framer reports its {@link MqttProtocol} as a user event, before any other
+ * fault of that packet, so that the refusal has the format that the client expects. Confined to the connection's event
+ * loop.
+ */
+final class PacketFramer extends ByteToMessageDecoder {
+
+    private static final int CONNECT_HEADER = 0x10;
+
+    /** The size of the longest protocol name, which is {@code MQIsdp}, with its length and the protocol level. */
+    private static final int PROTOCOL_BYTES = 9;
+
+    /** The bit of the protocol level that Mosquitto's bridges set. */
+    private static final int BRIDGE_BIT = 0x80;
+
+    private final MqttDecoder decoder;
+    private int maxPacketBytes;
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable MqttProtocol protocol;
+    private boolean hasPassedConnect;
+    private boolean isPaused;
+    private boolean isStopped;
+
+    PacketFramer(int maxPacketBytes, MqttDecoder decoder) {
+        this.maxPacketBytes = maxPacketBytes;
+        this.decoder = decoder;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+    }
+
+    int maxPacketBytes() {
+        return maxPacketBytes;
+    }
+
+    void raiseLimit(int bytes) {
+        maxPacketBytes += bytes;
+    }
+
+    /** Pauses or resumes the reading of the socket, and the decoding of the bytes that have been read already. */
+    void pause(boolean pauses) {
+        if (pauses == isPaused || isStopped) {
+            return;
+        }
+        ChannelHandlerContext ctx = Objects.requireNonNull(context);
+        isPaused = pauses;
+        ctx.channel().config().setAutoRead(!pauses);
+        if (!pauses && actualReadableBytes() > 0) {
+            // This is a task of its own, because the caller may be processing a packet from this framer.
+            ctx.executor().execute(() -> decodeBuffered(ctx));
+        }
+    }
+
+    private void decodeBuffered(ChannelHandlerContext ctx) {
+        try {
+            if (ctx.channel().isActive()) {
+                channelRead(ctx, Unpooled.EMPTY_BUFFER);
+            }
+        } catch (Exception e) {
+            ctx.fireExceptionCaught(e);
+        }
+    }
+
+    /** Discards all further bytes. */
+    void stop() {
+        isStopped = true;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        if (isStopped) {
+            in.skipBytes(in.readableBytes());
+            return;
+        }
+        // The remaining packets of a closed connection are decoded even in a pause, so that its last messages are not
+        // lost.
+        if (isPaused && ctx.channel().isActive()) {
+            return;
+        }
+        try {
+            int size = checkNextPacket(ctx, in.slice());
+            if (size > 0) {
+                // With this limit, the decoder refuses a field that extends beyond the packet, and does not wait for
+                // it.
+                decoder.setMaxBytesInMessage(size);
+                out.add(in.readRetainedSlice(size));
+                hasPassedConnect = true;
+            }
+        } catch (InvalidPacketException e) {
+            isStopped = true;
+            in.skipBytes(in.readableBytes());
+            throw e;
+        }
+    }
+
+    /** Checks as much of the next packet as has arrived. Returns its size, or 0 if it is incomplete. */
+    private int checkNextPacket(ChannelHandlerContext ctx, ByteBuf bytes) {
+        int header = bytes.readUnsignedByte();
+        if (!hasPassedConnect && header != CONNECT_HEADER) {
+            throw protocolError("the first packet is not a CONNECT");
+        }
+        if (hasPassedConnect && header == CONNECT_HEADER) {
+            throw protocolError("the client has sent a second CONNECT");
+        }
+        int length = VariableByteInteger.read(bytes);
+        if (length == VariableByteInteger.INCOMPLETE) {
+            return 0;
+        }
+        if (protocol == null) {
+            int needed = Math.min(length, PROTOCOL_BYTES);
+            if (!bytes.isReadable(needed)) {
+                return 0;
+            }
+            protocol = readProtocol(bytes.slice(bytes.readerIndex(), needed));
+            ctx.fireUserEventTriggered(protocol);
+        }
+        int size = bytes.readerIndex() + length;
+        if (size > maxPacketBytes) {
+            throw new InvalidPacketException(
+                    ReasonCode.PACKET_TOO_LARGE, "the packet has " + size + " bytes, the limit is " + maxPacketBytes);
+        }
+        if (!bytes.isReadable(length)) {
+            return 0;
+        }
+        RawPackets.check(bytes.writerIndex(size), protocol);
+        return size;
+    }
+
+    /**
+     * Reads the protocol name and level of a CONNECT, and clears the bridge bit, which Netty's decoder would refuse.
+     */
+    private static MqttProtocol readProtocol(ByteBuf connect) {
+        int nameLength = connect.isReadable(Short.BYTES) ? connect.readUnsignedShort() : 0;
+        String name = connect.isReadable(nameLength + 1) ? connect.readString(nameLength, StandardCharsets.UTF_8) : "";
+        if (!name.equals("MQTT") && !name.equals("MQIsdp")) {
+            throw malformed("the protocol name is not MQTT");
+        }
+        int sent = connect.getUnsignedByte(connect.readerIndex());
+        int level = sent & ~BRIDGE_BIT;
+        connect.setByte(connect.readerIndex(), level);
+        if (name.equals("MQIsdp") && level == 3) {
+            return new MqttProtocol("3.1", sent != level);
+        } else if (name.equals("MQTT") && level == 4) {
+            return new MqttProtocol("3.1.1", sent != level);
+        } else if (name.equals("MQTT") && sent == 5) {
+            return new MqttProtocol("5.0", false);
+        }
+        throw new InvalidPacketException(
+                ReasonCode.UNSUPPORTED_PROTOCOL_VERSION, "protocol level " + sent + " is not supported");
+    }
+}
