@@ -84,7 +84,7 @@ public final class EdgeMetrics {
         refusals(
                 "connection",
                 "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header too_costly bug"
-                        + " invalid_session");
+                        + " invalid_session invalid_packet no_connect keep_alive busy max_connections");
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized unknown_entity retained_full kafka_down"
