@@ -563,14 +563,10 @@
                       <licenseMerge>BSD-3-Clause | BSD 3-clause | The BSD License | Go License | EDL 1.0
                         | Eclipse Distribution License - v 1.0</licenseMerge>
                       <licenseMerge>CC0-1.0 | Public Domain, per Creative Commons CC0</licenseMerge>
-                      <licenseMerge>CDDL-1.1 | CDDL + GPLv2 with classpath exception</licenseMerge>
-                      <licenseMerge>EPL-1.0 | Eclipse Public License - v 1.0</licenseMerge>
                       <licenseMerge>EPL-2.0 | EPL 2.0 | Eclipse Public License - v 2.0 | Eclipse Public License, Version 2.0</licenseMerge>
                       <licenseMerge>GPL-2.0-only | GNU General Public License, version 2</licenseMerge>
-                      <licenseMerge>GPL-2.0-only WITH Classpath-exception-2.0 | GPL2 w/ CPE
-                        | GNU General Public License (GPL), version 2, with the Classpath exception</licenseMerge>
-                      <licenseMerge>LGPL-3.0-only | GNU General Lesser Public License (LGPL) version 3.0
-                        | GNU Library or Lesser General Public License (LGPL)</licenseMerge>
+                      <licenseMerge>GPL-2.0-only WITH Classpath-exception-2.0 | GPL2 w/ CPE</licenseMerge>
+                      <licenseMerge>LGPL-3.0-only | GNU General Lesser Public License (LGPL) version 3.0</licenseMerge>
                       <licenseMerge>MIT | The MIT License | SPDX-License-Identifier: MIT | Bouncy Castle Licence</licenseMerge>
                     </licenseMerges>
                   </configuration>
@@ -613,7 +609,7 @@
                     </artifactItems>
                     <outputDirectory>${project.build.directory}</outputDirectory>
                     <overWriteReleases>true</overWriteReleases>
-                    <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC0-1.0.txt,*/CDDL-1.1.txt,*/EPL-1.0.txt,*/EPL-2.0.txt,*/GPL-2.0-only.txt,*/LGPL-2.1-only.txt,*/LGPL-2.1-or-later.txt,*/LGPL-3.0-only.txt,*/MIT.txt,*/MIT-0.txt</includes>
+                    <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC0-1.0.txt,*/EPL-2.0.txt,*/GPL-2.0-only.txt,*/LGPL-2.1-only.txt,*/LGPL-3.0-only.txt,*/MIT.txt,*/MIT-0.txt</includes>
                   </configuration>
                 </execution>
               </executions>
