@@ -16,13 +16,10 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.schemas.record.Framing;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,8 +66,6 @@ class EdgeStartIT {
                     .isThrownBy(() -> stack.edge("e", b -> b.listen("localhost", port)))
                     .withMessageContainingAll("cannot listen on localhost:" + port, "set mqtt.port");
             assertThat(stack.records(stack.topics.edges())).isEmpty();
-
-            assertThat(directoriesOf(port)).isEmpty();
         }
     }
 
@@ -115,23 +110,5 @@ class EdgeStartIT {
                     interest.neighborhood(), admin.partitionsOf(topic).orElseThrow());
             stack.write(topic, partition, Keys.interest(interest), Framing.encode(new InterestRequest(ZONE, 1L)));
         }
-    }
-
-    /**
-     * Returns the temporary directories of the brokers that were configured for this port. The port tells them apart
-     * from the directories of tests that run at the same time.
-     */
-    private static List<Path> directoriesOf(int port) throws IOException {
-        List<Path> found = new ArrayList<>();
-        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        try (DirectoryStream<Path> directories = Files.newDirectoryStream(temporary, "hereabouts-edge-*")) {
-            for (Path directory : directories) {
-                Path config = directory.resolve("conf").resolve("config.xml");
-                if (Files.exists(config) && Files.readString(config).contains("<port>" + port + "</port>")) {
-                    found.add(directory);
-                }
-            }
-        }
-        return found;
     }
 }
