@@ -52,7 +52,6 @@ abstract class ConnectionConformance {
             exchange(pinging, "PINGREQ {}", "PINGRESP");
             assertThat(new String[] {watcher.answer(), watcher.answer()})
                     .containsExactlyInAnyOrder("PUBLISH silent five", "PUBLISH silent three");
-            KnownDeviations.skip("one and a half times an odd Keep Alive");
             assertThat(tolerated).isGreaterThan(Duration.ofMillis(1_490));
         }
     }

@@ -26,7 +26,6 @@ abstract class PacketConformance {
     }
 
     private void play(PacketCase packetCase) throws IOException {
-        KnownDeviations.skip(packetCase.title());
         String description = packetCase.title() + " [" + packetCase.clause() + "]";
         int version = packetCase.version();
         try (RawMqtt client = edges.open()) {

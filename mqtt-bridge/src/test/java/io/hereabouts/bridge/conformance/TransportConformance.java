@@ -140,7 +140,6 @@ abstract class TransportConformance {
     /** RFC 6455 §4.2.2. */
     @Test
     void shouldRefuseAWebSocketOnAnotherPath() throws IOException {
-        KnownDeviations.skip("WebSocket on another path");
         try (RawWebSocket socket = new RawWebSocket(Edges.socket(edges.direct, WEBSOCKET))) {
             assertThat(socket.handshake("/other", "mqtt")).startsWith("HTTP/1.1 4");
         }
