@@ -89,10 +89,7 @@ final class InboundSubscriptions implements SubscribeIntake {
     }
 
     private void activate(SubscribePacket packet, Consumer<SubscribePacket.Answer> suback) {
-        try {
-            packet.topicFilters().forEach(SubscribedFilter::parse);
-        } catch (IllegalArgumentException e) {
-            disconnect("malformed_topic_filter", ReasonCode.TOPIC_FILTER_INVALID, String.valueOf(e.getMessage()));
+        if (disconnectIfMalformed(packet.topicFilters())) {
             return;
         }
         List<SubscribeRules.Decision> decisions = rules.decide(client, packet, quota);
@@ -161,7 +158,7 @@ final class InboundSubscriptions implements SubscribeIntake {
     @Override
     public void unsubscribe(UnsubscribePacket packet, Consumer<UnsubscribePacket.Answer> unsuback) {
         List<String> filters = packet.topicFilters();
-        if (disconnectIfTooLarge(filters, packet.properties())) {
+        if (disconnectIfTooLarge(filters, packet.properties()) || disconnectIfMalformed(filters)) {
             return;
         }
         UserPropertyNames names = rules.names();
@@ -194,6 +191,16 @@ final class InboundSubscriptions implements SubscribeIntake {
             codes.add(existed.remove(filter) ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED);
         }
         return codes;
+    }
+
+    private boolean disconnectIfMalformed(List<String> filters) {
+        try {
+            filters.forEach(SubscribedFilter::parse);
+            return false;
+        } catch (IllegalArgumentException e) {
+            disconnect("malformed_topic_filter", ReasonCode.TOPIC_FILTER_INVALID, String.valueOf(e.getMessage()));
+            return true;
+        }
     }
 
     private boolean disconnectIfTooLarge(List<String> filters, UserProperties properties) {
