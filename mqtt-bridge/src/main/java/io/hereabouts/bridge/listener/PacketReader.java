@@ -55,7 +55,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -257,13 +257,15 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
                 awaitsRelease ? Acknowledgement.Kind.RECEIVED : Acknowledgement.Kind.COMPLETED, header.messageId()));
     }
 
-    private static int requireKnown(byte code, Consumer<Byte> lookUp, MqttMessageType type) {
+    private static int requireKnown(byte code, Function<Byte, @Nullable Enum<?>> lookUp, MqttMessageType type) {
         try {
-            lookUp.accept(code);
-            return Byte.toUnsignedInt(code);
+            if (lookUp.apply(code) != null) {
+                return Byte.toUnsignedInt(code);
+            }
         } catch (IllegalArgumentException e) {
-            throw protocolError("reason code 0x%02X is not allowed in a %s".formatted(code, type));
+            // Netty throws for a code above its highest one, and returns null for any other unknown code.
         }
+        throw protocolError("reason code 0x%02X is not allowed in a %s".formatted(code, type));
     }
 
     private static Inbound subscribe(MqttSubscribeMessage subscribe) {
