@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
@@ -58,6 +59,25 @@ class UnusualSubscribersIT {
             publisher.publish("t", MqttQos.EXACTLY_ONCE, "unwanted", "entity", "x");
             reader.refuseQos2();
 
+            assertGetsMore(reader);
+        }
+    }
+
+    @Test
+    void shouldKeepAMessageOfQos2ThatItsClientAnswersWithAPuback() throws IOException {
+        byte[] packetId;
+        try (RawMqtt reader = reader(SESSION)) {
+            subscribe(reader);
+            publisher.publish("t", MqttQos.EXACTLY_ONCE, "kept", "entity", "x");
+            packetId = reader.receiveQos2();
+            reader.acknowledge(packetId);
+
+            assertThat(reader.reason()).isEqualTo(ReasonCode.PROTOCOL_ERROR.code());
+        }
+
+        try (RawMqtt reader = reader(SESSION)) {
+            assertThat(reader.receiveUpToPubrel()).isEqualTo(packetId);
+            reader.complete(packetId);
             assertGetsMore(reader);
         }
     }

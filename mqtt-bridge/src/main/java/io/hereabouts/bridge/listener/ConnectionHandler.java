@@ -164,7 +164,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
         } else if (packet instanceof Inbound.Request request) {
             parts.requests().add(request);
         } else if (packet instanceof Inbound.Acknowledge received) {
-            parts.outgoing().acknowledged(received.acknowledgement());
+            parts.outgoing().acknowledged(received.type(), received.acknowledgement());
         } else if (packet instanceof Inbound.Release release) {
             parts.incoming().release(release.packetId());
             parts.requests().updatePause();

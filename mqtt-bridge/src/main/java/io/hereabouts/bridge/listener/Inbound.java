@@ -5,6 +5,7 @@ import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.packet.SubscribePacket;
 import io.hereabouts.bridge.packet.UnsubscribePacket;
+import io.netty.handler.codec.mqtt.MqttMessageType;
 import org.jspecify.annotations.Nullable;
 
 /** A valid packet from a client. It refers to none of Netty's buffers, so it can be kept or dropped freely. */
@@ -30,7 +31,7 @@ sealed interface Inbound {
     record Publish(int packetId, ApplicationMessage message, long bytes) implements Request {}
 
     /** A PUBACK, PUBREC or PUBCOMP. */
-    record Acknowledge(Acknowledgement acknowledgement) implements Inbound {}
+    record Acknowledge(MqttMessageType type, Acknowledgement acknowledgement) implements Inbound {}
 
     /** A PUBREL. */
     record Release(int packetId) implements Inbound {}

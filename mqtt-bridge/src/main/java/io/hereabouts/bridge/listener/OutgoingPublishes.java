@@ -1,15 +1,18 @@
 package io.hereabouts.bridge.listener;
 
+import static io.hereabouts.bridge.listener.InvalidPacketException.protocolError;
+
 import io.hereabouts.bridge.connection.Transport;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Outbound;
+import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutgoingPublishes {
 
-    private record Held(Outbound publish, @Nullable Runnable written) {}
+    private record Held(Outbound.Publish publish, @Nullable Runnable written) {}
 
     private final Executor loop;
     private final ConnectionWriter writer;
@@ -32,10 +35,10 @@ final class OutgoingPublishes {
     private final InstantSource clock;
 
     /**
-     * The packet ids that were sent and are not yet acknowledged. This is a {@code HashSet}, because a set with open
-     * addressing would take linear time to remove one of many consecutive ids.
+     * The expected answer for each packet id that was sent and is not yet acknowledged. This is a {@code HashMap},
+     * because a map with open addressing would take linear time to remove one of many consecutive ids.
      */
-    private final Set<Integer> unacknowledged = new HashSet<>(2);
+    private final Map<Integer, MqttMessageType> unacknowledged = new HashMap<>(2);
 
     private final Deque<Held> held = new ArrayDeque<>(0);
     private List<Acknowledgement> acknowledgements = new ArrayList<>(0);
@@ -63,12 +66,12 @@ final class OutgoingPublishes {
             if (!(packet instanceof Outbound.Publish publish)) {
                 // A resent PUBREL counts against the Receive Maximum too, although its PUBLISH was sent on an earlier
                 // connection.
-                unacknowledged.add(packet.packetId());
+                unacknowledged.put(packet.packetId(), MqttMessageType.PUBCOMP);
                 writer.deliver(packet, now, callback);
             } else if (publish.recipient().qos() == 0) {
                 writer.deliver(packet, now, callback);
             } else {
-                held.add(new Held(packet, callback));
+                held.add(new Held(publish, callback));
                 writeHeld(now);
             }
         }
@@ -78,18 +81,29 @@ final class OutgoingPublishes {
     private void writeHeld(long now) {
         while (!held.isEmpty() && unacknowledged.size() < receiveMaximum) {
             Held next = held.remove();
-            unacknowledged.add(next.publish().packetId());
+            boolean isQos1 = next.publish().recipient().qos() == 1;
+            unacknowledged.put(next.publish().packetId(), isQos1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC);
             writer.deliver(next.publish(), now, next.written());
         }
     }
 
-    void acknowledged(Acknowledgement acknowledgement) {
+    /**
+     * Processes a PUBACK, PUBREC or PUBCOMP.
+     *
+     * @throws InvalidPacketException if the packet that was sent with this packet id needs another type of answer
+     */
+    void acknowledged(MqttMessageType type, Acknowledgement acknowledgement) {
+        MqttMessageType expected = unacknowledged.get(acknowledgement.packetId());
+        boolean repeatsPubrec = type == MqttMessageType.PUBREC && expected == MqttMessageType.PUBCOMP;
+        if (expected != null && type != expected && !repeatsPubrec) {
+            throw protocolError("packet id " + acknowledgement.packetId() + " needs a " + expected + ", not a " + type);
+        }
         if (acknowledgements.isEmpty()) {
             loop.execute(this::report);
         }
         acknowledgements.add(acknowledgement);
         if (acknowledgement.kind() == Acknowledgement.Kind.COMPLETED
-                && unacknowledged.remove(acknowledgement.packetId())
+                && unacknowledged.remove(acknowledgement.packetId()) != null
                 && !held.isEmpty()) {
             writeHeld(clock.millis());
             writer.flush();

@@ -253,8 +253,11 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
             return new Inbound.Release(header.messageId());
         }
         boolean awaitsRelease = type == MqttMessageType.PUBREC && code < FIRST_ERROR_CODE;
-        return new Inbound.Acknowledge(new Acknowledgement(
-                awaitsRelease ? Acknowledgement.Kind.RECEIVED : Acknowledgement.Kind.COMPLETED, header.messageId()));
+        return new Inbound.Acknowledge(
+                type,
+                new Acknowledgement(
+                        awaitsRelease ? Acknowledgement.Kind.RECEIVED : Acknowledgement.Kind.COMPLETED,
+                        header.messageId()));
     }
 
     private static int requireKnown(byte code, Function<Byte, @Nullable Enum<?>> lookUp, MqttMessageType type) {
