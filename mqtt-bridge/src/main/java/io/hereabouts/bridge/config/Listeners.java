@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The addresses on which an edge accepts MQTT connections, and the options of these listeners. Immutable.
@@ -118,11 +117,6 @@ public record Listeners(
         } catch (IOException e) {
             throw new IllegalStateException(AddressAdvice.cannotListen(host, port, "mqtt", setting, e), e);
         }
-    }
-
-    /** Returns the addresses of all listeners as {@code host:port}, separated by commas. */
-    public String addresses() {
-        return ports.values().stream().sorted().map(port -> host + ":" + port).collect(Collectors.joining(", "));
     }
 
     public static boolean isEncrypted(MqttListener kind) {

@@ -14,6 +14,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -90,6 +91,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     private @Nullable Accepted accepted;
     private Inbound.@Nullable Disconnect disconnect;
     private long expirySeconds;
+    private boolean hasUnflushedPing;
 
     ConnectionHandler(
             Channel channel,
@@ -120,7 +122,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof MqttProtocol protocol) {
-            writer.use(protocol);
+            writer.useProtocol(protocol);
         }
     }
 
@@ -138,7 +140,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
         state = State.AUTHENTICATING;
         connectTimeout.cancel(false);
         framer.pause(true);
-        writer.use(connect);
+        writer.useOptionsOf(connect);
         terms = new Terms(
                 packet.client(),
                 connect.hasAssignedId(),
@@ -170,7 +172,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             parts.requests().updatePause();
         } else {
             writer.pingResponse();
-            writer.flush();
+            hasUnflushedPing = true;
             parts.requests().updatePause();
         }
     }
@@ -180,10 +182,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
         if (accepted != null) {
             accepted.keepAlive().extend();
         }
+        if (hasUnflushedPing) {
+            hasUnflushedPing = false;
+            writer.flush();
+        }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        writer.writabilityChanged();
         if (accepted != null) {
             accepted.requests().updatePause();
         }
@@ -292,6 +299,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
         // A DISCONNECT must not precede the CONNACK (MQTT 5.0 §3.14).
         if (state == State.ACCEPTED) {
             writer.disconnect(code, reason);
+            if (code == ReasonCode.SESSION_TAKEN_OVER) {
+                // The client may have left with a DISCONNECT, which a pause has kept from being decoded.
+                framer.decodeRest();
+            }
         } else {
             writer.refuse(code, reason);
         }
@@ -310,7 +321,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
                 writer.refuse(fault);
             }
             close(fault.code(), String.valueOf(fault.getMessage()));
-        } else if (cause instanceof IOException || cause instanceof DecoderException) {
+        } else if (cause instanceof IOException
+                || cause instanceof DecoderException
+                || cause instanceof PrematureChannelClosureException) {
             // The network, TLS or WebSocket has failed. The packets that have arrived take effect in channelInactive.
             LOG.debug("The connection from {} has failed: {}", address(), cause.toString());
             writer.close();
@@ -351,6 +364,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
                     accepted.requests().publishHeld();
                 }
                 accepted.requests().close();
+                accepted.incoming().cancelTimeout();
                 accepted.outgoing().report();
                 accepted.keepAlive().cancel();
             }

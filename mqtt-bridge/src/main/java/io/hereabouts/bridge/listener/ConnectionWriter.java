@@ -95,12 +95,12 @@ final class ConnectionWriter {
     }
 
     /** Sets the version of MQTT. Until then, a refusal has the format of MQTT 3. */
-    void use(MqttProtocol protocol) {
+    void useProtocol(MqttProtocol protocol) {
         isMqtt5 = !protocol.isMqtt3();
     }
 
     /** Applies the wishes of the client's CONNECT. */
-    void use(Inbound.Connect connect) {
+    void useOptionsOf(Inbound.Connect connect) {
         maxPacketBytes = connect.packet().maxPacketBytes();
         wantsProblemInformation = connect.wantsProblemInformation();
     }
@@ -128,10 +128,12 @@ final class ConnectionWriter {
 
     /** Returns whether so many answers wait for the client that no further requests should be read. */
     boolean hasTooManyUnread() {
-        if (unreadBytes > 0 && channel.isWritable()) {
-            unreadBytes = 0;
-        }
         return unreadBytes > MAX_UNREAD_BYTES;
+    }
+
+    /** Begins a new count of unread answers. Only the answers since Netty's buffer last became full are counted. */
+    void writabilityChanged() {
+        unreadBytes = 0;
     }
 
     /** Returns whether the client's Maximum Packet Size allows a successful CONNACK. */

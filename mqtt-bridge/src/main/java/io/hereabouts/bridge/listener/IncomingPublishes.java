@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * ones again, which keeps their order. Confined to the connection's event loop.
  */
 final class IncomingPublishes {
+
+    private static final int PACKET_IDS = 65_535;
 
     /** A received PUBLISH whose PUBACK or PUBREC has not been sent yet. */
     private record Unanswered(int packetId, int qos, long receivedAtNanos, CompletableFuture<Void> stored) {}
@@ -43,7 +46,8 @@ final class IncomingPublishes {
 
     private @Nullable Runnable whenDrained;
     private boolean ignoresPublishes;
-    private boolean isTimerScheduled;
+    private @Nullable Future<?> timer;
+    private int pendingReleases;
 
     /** @param timeout how long a PUBLISH may wait for Kafka's acknowledgement before the client is disconnected */
     IncomingPublishes(
@@ -108,8 +112,13 @@ final class IncomingPublishes {
 
     /** Processes a PUBREL, and sends the PUBCOMP once the release is stored. */
     void release(int packetId) {
+        if (++pendingReleases > PACKET_IDS) {
+            throw new InvalidPacketException(
+                    ReasonCode.QUOTA_EXCEEDED, "more PUBREL packets are waiting than there are packet ids");
+        }
         var unused = intake.released(packetId)
                 .thenRun(() -> writer.executeIfOpen(() -> {
+                    pendingReleases--;
                     incomplete.remove(packetId);
                     writer.acknowledge(MqttMessageType.PUBCOMP, packetId, ReasonCode.SUCCESS, "");
                     writer.flush();
@@ -142,7 +151,7 @@ final class IncomingPublishes {
         if (!unanswered.isEmpty()) {
             var unused =
                     unanswered.element().stored().whenComplete((done, failure) -> writer.executeIfOpen(this::answer));
-            if (!isTimerScheduled) {
+            if (timer == null) {
                 checkTimeout();
             }
         } else if (whenDrained != null) {
@@ -171,15 +180,22 @@ final class IncomingPublishes {
 
     private void checkTimeout() {
         Unanswered oldest = unanswered.peek();
-        isTimerScheduled = oldest != null && !oldest.stored().isDone() && writer.isOpen();
-        if (oldest != null && isTimerScheduled) {
+        timer = null;
+        if (oldest != null && !oldest.stored().isDone() && writer.isOpen()) {
             long left =
                     oldest.receivedAtNanos() + timeout.toNanos() - loop.ticker().nanoTime();
             if (left > 0) {
-                var unused = loop.schedule(this::checkTimeout, left, TimeUnit.NANOSECONDS);
+                timer = loop.schedule(this::checkTimeout, left, TimeUnit.NANOSECONDS);
             } else {
                 fail("timed out after " + timeout.toMillis() + " ms");
             }
+        }
+    }
+
+    /** Cancels the timer, which would keep a closed connection in memory. */
+    void cancelTimeout() {
+        if (timer != null) {
+            timer.cancel(false);
         }
     }
 

@@ -48,7 +48,7 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
         if (message instanceof HttpRequest) {
             // The handshake has not taken the request, because it has another path.
             ReferenceCountUtil.release(message);
-            ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_0, HttpResponseStatus.NOT_FOUND))
+            ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NOT_FOUND))
                     .addListener(ChannelFutureListener.CLOSE);
         } else {
             super.channelRead(ctx, message);

@@ -75,12 +75,21 @@ final class PacketFramer extends ByteToMessageDecoder {
 
     private void decodeBuffered(ChannelHandlerContext ctx) {
         try {
-            if (ctx.channel().isActive()) {
+            if (!ctx.isRemoved()) {
                 channelRead(ctx, Unpooled.EMPTY_BUFFER);
+                channelReadComplete(ctx);
             }
         } catch (Exception e) {
             ctx.fireExceptionCaught(e);
         }
+    }
+
+    /**
+     * Decodes the bytes that have been read already, even in a pause. Must not be called while a packet is processed.
+     */
+    void decodeRest() {
+        isPaused = false;
+        decodeBuffered(Objects.requireNonNull(context));
     }
 
     /** Discards all further bytes. */

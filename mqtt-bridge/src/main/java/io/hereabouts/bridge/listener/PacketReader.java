@@ -67,6 +67,9 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
 
     static final int MAX_TOPIC_ALIAS = 10;
 
+    /** The limit on the total length of the topic names that the Topic Aliases of one connection stand for. */
+    static final int MAX_ALIASED_CHARACTERS = 8 << 10;
+
     private static final int MAX_PACKETS_IN_FLIGHT = 65_535;
     private static final long LARGEST_PACKET_BYTES = 268_435_460L;
     private static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
@@ -79,6 +82,8 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
 
     /** The topic name of each Topic Alias; null until the client sets its first alias. */
     private @Nullable String @Nullable [] aliases;
+
+    private int aliasedCharacters;
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
@@ -209,9 +214,16 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
         if (aliases == null) {
             aliases = new String[MAX_TOPIC_ALIAS + 1];
         }
-        String resolved = topic.isEmpty() ? aliases[alias.intValue()] : topic;
+        String before = aliases[alias.intValue()];
+        String resolved = topic.isEmpty() ? before : topic;
         if (resolved == null) {
             throw protocolError("Topic Alias " + alias + " has not been set on this connection");
+        }
+        aliasedCharacters += resolved.length() - (before == null ? 0 : before.length());
+        if (aliasedCharacters > MAX_ALIASED_CHARACTERS) {
+            throw new InvalidPacketException(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the topic names of all Topic Aliases may have " + MAX_ALIASED_CHARACTERS + " characters together");
         }
         aliases[alias.intValue()] = resolved;
         return resolved;

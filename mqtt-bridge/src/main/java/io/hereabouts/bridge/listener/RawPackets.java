@@ -37,6 +37,7 @@ final class RawPackets {
     /** Decoding a user property takes up to 20 times its size in memory, and a CONNECT is not authenticated yet. */
     static final int MAX_CONNECT_USER_PROPERTIES = 1_000;
 
+    private static final int FLAGS = 0x0F;
     private static final int DUP = 0x08;
     private static final int QOS = 0x06;
     private static final int WILL_FLAG = 0x04;
@@ -127,7 +128,10 @@ final class RawPackets {
                 case UNSUBSCRIBE -> checkProperties(packet.skipBytes(Short.BYTES), Section.UNSUBSCRIBE, isMqtt5);
                 case DISCONNECT -> checkReason(packet, Section.DISCONNECT, isMqtt5);
                 case PINGREQ -> {}
-                case AUTH -> throw protocolError("an AUTH needs an Authentication Method in the CONNECT");
+                case AUTH ->
+                    throw (header & FLAGS) == 0
+                            ? protocolError("an AUTH needs an Authentication Method in the CONNECT")
+                            : malformed("a reserved flag of the AUTH is set");
                 case CONNACK, SUBACK, UNSUBACK, PINGRESP -> throw protocolError("a client must not send a " + type);
             }
         } catch (IndexOutOfBoundsException e) {

@@ -12,8 +12,8 @@ import java.util.Deque;
  * <p>Consecutive SUBSCRIBE or UNSUBSCRIBE packets are passed on without waiting, so that they share commits to Kafka.
  * Until they are answered, the client's other requests are held back. For example, a client that subscribes and then
  * publishes without waiting for the SUBACK receives its own message. Requests also wait behind a PUBLISH that
- * {@link Backpressure} delays. PINGREQ packets and acknowledgements are not requests, and never wait. Confined to the
- * connection's event loop.
+ * {@link Backpressure} delays. PINGREQ packets and acknowledgements are not requests, and overtake the waiting ones.
+ * Confined to the connection's event loop.
  */
 final class RequestOrder {
 
@@ -28,6 +28,12 @@ final class RequestOrder {
      * are held back.
      */
     private static final long MAX_UNANSWERED_BYTES = 512 << 10;
+
+    /**
+     * The memory of waiting requests beyond which the last packets of a closed connection are dropped. Reading cannot
+     * pause then, and one WebSocket frame can hold hundreds of thousands of packets. None of them is acknowledged.
+     */
+    private static final long MAX_HELD_BYTES_AT_CLOSE = 4 << 20;
 
     private final PacketFramer framer;
     private final ConnectionWriter writer;
@@ -61,6 +67,9 @@ final class RequestOrder {
     }
 
     void add(Inbound.Request request) {
+        if (heldBytes > MAX_HELD_BYTES_AT_CLOSE && !writer.isOpen()) {
+            return;
+        }
         held.add(request);
         heldBytes += request.bytes();
         processHeld();

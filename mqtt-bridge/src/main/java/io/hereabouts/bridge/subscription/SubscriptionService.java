@@ -369,23 +369,12 @@ public final class SubscriptionService {
                 for (String filter : topicFilters) {
                     removed.addAll(subscriptions.remove(table.constrainedKeys(client, filter, names)));
                     if (names.isEmpty() || names.contains("") || SystemTopics.isStatus(filter)) {
-                        removed.addAll(subscriptions.remove(plainKey(client, filter)));
+                        var key = new Subscription.Key(client, SubscribedFilter.parse(filter), Optional.empty());
+                        removed.addAll(subscriptions.remove(List.of(key)));
                     }
                 }
             }
             return sessions.store(client).thenApply(stored -> removed);
         });
-    }
-
-    /**
-     * Returns the key of the client's plain subscription with this topic filter. Returns an empty list if the topic
-     * filter is malformed, because no subscription can have such a filter.
-     */
-    private static List<Subscription.Key> plainKey(String client, String topicFilter) {
-        try {
-            return List.of(new Subscription.Key(client, SubscribedFilter.parse(topicFilter), Optional.empty()));
-        } catch (IllegalArgumentException e) {
-            return List.of();
-        }
     }
 }
