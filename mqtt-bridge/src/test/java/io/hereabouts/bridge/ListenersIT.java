@@ -19,11 +19,9 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,7 +84,6 @@ class ListenersIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldUseARenewedCertificateWithoutARestart(@TempDir Path before, @TempDir Path after) throws Exception {
         TestKeys oldKeys = new TestKeys(before);
         TestKeys newKeys = new TestKeys(after);
@@ -96,15 +93,14 @@ class ListenersIT {
         var tls = new Listeners.Tls(served, TestKeys.PASSWORD, Optional.empty(), ClientCertificate.NONE);
         var listeners = new Listeners("localhost", Map.of(MqttListener.TLS, 0), "/mqtt", Optional.of(tls), 0, false);
         try (EdgeStack stack = new EdgeStack()) {
-            int port = stack.edge("e", config -> config.listen(listeners)).port();
+            int port = stack.edge("e", config -> config.listen(listeners).set("security.reload", "50ms"))
+                    .port();
             assertThatThrownBy(client(port, trustsRenewed, null)::connect)
                     .isInstanceOf(ConnectionFailedException.class);
 
             Files.copy(renewed.file(), served.file(), StandardCopyOption.REPLACE_EXISTING);
 
-            await().atMost(Duration.ofSeconds(60))
-                    .pollInterval(Duration.ofSeconds(1))
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .untilAsserted(
                             () -> client(port, trustsRenewed, null).connect().disconnect());
         }
