@@ -1,0 +1,62 @@
+package io.hereabouts.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.ResourceLeakDetector;
+import java.lang.management.ManagementFactory;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.Objects;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * A JUnit extension that runs a test class with Netty's paranoid leak detection, and fails the class if a buffer in
+ * this JVM became unreachable without having been released. Netty itself would only log the leak. The failure shows
+ * where the buffer was created and last used. Register this extension before those that start an edge, so that the edge
+ * has stopped when the check runs.
+ */
+public final class BufferLeaks implements BeforeAllCallback, AfterAllCallback {
+
+    private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(BufferLeaks.class);
+
+    private record Watch(CapturedLog log, ResourceLeakDetector.Level levelBefore) {}
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        var log = new CapturedLog(ResourceLeakDetector.class.getName());
+        context.getStore(NAMESPACE).put(Watch.class, new Watch(log, ResourceLeakDetector.getLevel()));
+        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) throws JMException, InterruptedException {
+        Watch watch = Objects.requireNonNull(context.getStore(NAMESPACE).remove(Watch.class, Watch.class));
+        try (CapturedLog log = watch.log()) {
+            // The JVM has enqueued all references of one collection before it enqueues any of the next.
+            collectGarbage();
+            collectGarbage();
+            // Netty reports the collected buffers when it starts to track another one.
+            ByteBufAllocator.DEFAULT.directBuffer().release();
+            assertThat(log.lines()).as("Netty's reports of leaks").noneMatch(line -> line.contains("LEAK:"));
+        } finally {
+            ResourceLeakDetector.setLevel(watch.levelBefore());
+        }
+    }
+
+    /** Uses the command {@code GC.run}, because integration tests run with {@code System.gc()} disabled. */
+    private static void collectGarbage() throws JMException, InterruptedException {
+        var queue = new ReferenceQueue<Object>();
+        var garbage = new WeakReference<>(new Object(), queue);
+        ManagementFactory.getPlatformMBeanServer()
+                .invoke(new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcRun", null, null);
+        assertThat(queue.remove(Duration.ofMinutes(1).toMillis()) == garbage)
+                .as("garbage was collected")
+                .isTrue();
+    }
+}
