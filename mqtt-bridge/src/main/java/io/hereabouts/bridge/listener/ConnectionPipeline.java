@@ -73,6 +73,11 @@ final class ConnectionPipeline {
         return sizes;
     }
 
+    /** Returns the budget of {@link UnauthenticatedBytes}, for tests. */
+    SharedBudget unauthenticatedMemory() {
+        return unauthenticatedMemory;
+    }
+
     /** Adds the handlers of a connection, in the order in which received bytes pass through them. */
     void install(Channel channel, MqttListener kind) {
         channel.config().setRecvByteBufAllocator(READ_SIZES);

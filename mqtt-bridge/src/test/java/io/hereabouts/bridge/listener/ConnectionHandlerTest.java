@@ -1,0 +1,104 @@
+package io.hereabouts.bridge.listener;
+
+import static io.hereabouts.bridge.listener.ClientBytes.PINGREQ;
+import static io.hereabouts.bridge.listener.ClientBytes.UPGRADE;
+import static io.hereabouts.bridge.listener.ClientBytes.connect;
+import static io.hereabouts.bridge.listener.ClientBytes.connectMqtt3;
+import static io.hereabouts.bridge.listener.ClientBytes.publish;
+import static io.hereabouts.testkit.mqtt.PacketNotation.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.BufferLeaks;
+import io.hereabouts.bridge.packet.MqttProtocol;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.Duration;
+import java.util.Arrays;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@ExtendWith(BufferLeaks.class)
+class ConnectionHandlerTest {
+
+    @AutoClose
+    private final ScriptedEdge edge = new ScriptedEdge();
+
+    @ParameterizedTest
+    @EnumSource(names = {"TCP", "WEBSOCKET"})
+    void shouldCloseAConnectionWhoseConnectTakesTooLong(MqttListener kind) {
+        ScriptedConnection client = edge.open(kind);
+        client.socket.advance(ConnectionHandler.CONNECT_TIMEOUT.minusSeconds(1));
+        client.send(Arrays.copyOf(kind == MqttListener.TCP ? connect("c") : UPGRADE, 12));
+        assertThat(client.socket.isOpen()).isTrue();
+
+        client.socket.advance(Duration.ofSeconds(1));
+
+        assertThat(client.socket.isOpen()).isFalse();
+        assertThat(client.written()).isEmpty();
+        assertThat(edge.refusals).containsExactly("no_connect");
+    }
+
+    @Test
+    void shouldDecodeNothingBetweenTheConnectAndTheConnack() {
+        byte[] reservedType = bytes("00 {}");
+        ScriptedConnection client =
+                edge.open(connect("c"), PINGREQ, publish(1, 1), reservedType).admit();
+        client.socket.advance(ConnectionHandler.CONNECT_TIMEOUT);
+        assertThat(client.events()).containsExactly("CONNECT", "opened");
+        assertThat(client.written()).isEmpty();
+
+        client.accept();
+
+        assertThat(client.events()).containsExactly("PUBLISH 1", "closed");
+        assertThat(client.written()).containsExactly("CONNACK", "PINGRESP", "PUBACK 1", "DISCONNECT MALFORMED_PACKET");
+    }
+
+    @Test
+    void shouldDropThePacketsThatFollowARefusedConnect() {
+        ScriptedConnection client = edge.open(connect("c"), PINGREQ, publish(1, 1));
+
+        client.transport().refuse(ReasonCode.NOT_AUTHORIZED, "");
+
+        assertThat(client.written()).containsExactly("CONNACK NOT_AUTHORIZED");
+        assertThat(client.events()).containsExactly("CONNECT");
+    }
+
+    @Test
+    void shouldLimitTheUserPropertiesOfAConnect() {
+        String property = "user-property 'k' 'v' ";
+        int limit = RawPackets.MAX_CONNECT_USER_PROPERTIES;
+        ScriptedConnection within = edge.open(connect("c", 0, property.repeat(limit)));
+        ScriptedConnection beyond = edge.open(connect("c", 0, property.repeat(limit + 1)));
+
+        assertThat(within.connectPacket().properties().all()).hasSize(limit);
+        assertThat(beyond.events()).isEmpty();
+        assertThat(beyond.written()).containsExactly("CONNACK PACKET_TOO_LARGE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MQTT, 0x84, 3.1.1, true",
+        "MQTT, 0x04, 3.1.1, false",
+        "MQIsdp, 0x83, 3.1, true",
+        "MQIsdp, 0x03, 3.1, false"
+    })
+    void shouldReadTheBridgeBitOfAConnectThatArrivesByteByByte(
+            String name, int level, String version, boolean isBridge) {
+        ScriptedConnection client = edge.open(MqttListener.TCP);
+
+        for (byte each : connectMqtt3(name, level)) {
+            client.send(new byte[] {each});
+        }
+
+        assertThat(client.connectPacket().protocol()).isEqualTo(new MqttProtocol(version, isBridge));
+    }
+
+    @Test
+    void shouldRefuseTheBridgeBitInMqtt5() {
+        assertThat(edge.open(connectMqtt3("MQTT", 0x85)).written()).containsExactly("CONNACK 1");
+    }
+}

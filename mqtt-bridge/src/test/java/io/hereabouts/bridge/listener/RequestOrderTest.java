@@ -1,0 +1,159 @@
+package io.hereabouts.bridge.listener;
+
+import static io.hereabouts.bridge.listener.ClientBytes.DISCONNECT;
+import static io.hereabouts.bridge.listener.ClientBytes.PINGREQ;
+import static io.hereabouts.bridge.listener.ClientBytes.UPGRADE;
+import static io.hereabouts.bridge.listener.ClientBytes.WEBSOCKET_PING;
+import static io.hereabouts.bridge.listener.ClientBytes.binaryFrame;
+import static io.hereabouts.bridge.listener.ClientBytes.connect;
+import static io.hereabouts.bridge.listener.ClientBytes.puback;
+import static io.hereabouts.bridge.listener.ClientBytes.publish;
+import static io.hereabouts.bridge.listener.ClientBytes.repeat;
+import static io.hereabouts.bridge.listener.ClientBytes.subscribe;
+import static io.hereabouts.bridge.listener.ClientBytes.unsubscribe;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.BufferLeaks;
+import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(BufferLeaks.class)
+class RequestOrderTest {
+
+    @AutoClose
+    private final ScriptedEdge edge = new ScriptedEdge();
+
+    private final ScriptedConnection client = edge.accepted(connect("c"));
+
+    @Test
+    void shouldHoldRequestsButNoAcknowledgementsUntilTheAnswer() {
+        client.send(subscribe(1), publish(1, 2), unsubscribe(3), publish(1, 4), puback(5));
+        assertThat(client.events()).containsExactly("SUBSCRIBE", "acknowledged [COMPLETED 5]");
+
+        client.answers.remove().run();
+        assertThat(client.written()).containsExactly("SUBACK 1", "PUBACK 2");
+        assertThat(client.events()).containsExactly("PUBLISH 2", "UNSUBSCRIBE");
+
+        client.answers.remove().run();
+        assertThat(client.written()).containsExactly("UNSUBACK 3", "PUBACK 4");
+        assertThat(client.events()).containsExactly("PUBLISH 4");
+    }
+
+    @Test
+    void shouldPassOnConsecutiveSubscribesTogether() {
+        client.send(subscribe(1), subscribe(2), publish(0, 0), subscribe(4));
+        assertThat(client.events()).containsExactly("SUBSCRIBE", "SUBSCRIBE");
+
+        client.answers.remove().run();
+        assertThat(client.written()).containsExactly("SUBACK 1");
+        assertThat(client.events()).isEmpty();
+
+        client.answers.remove().run();
+        assertThat(client.written()).containsExactly("SUBACK 2");
+        assertThat(client.events()).containsExactly("PUBLISH 0", "SUBSCRIBE");
+    }
+
+    @Test
+    void shouldStopReadingWhileItHoldsTooMuch() {
+        client.send(subscribe(1), repeat(2_000, publish(0, 0)));
+        assertThat(client.events()).containsExactly("SUBSCRIBE");
+        assertThat(client.socket.hasUnread()).isTrue();
+
+        client.answers.remove().run();
+
+        assertThat(client.events()).hasSize(2_000);
+    }
+
+    @Test
+    void shouldPassOnTheMessagesOfAClientThatLeavesBeforeItsSuback() {
+        client.send(subscribe(1), unsubscribe(2), publish(1, 3)).socket.closeByClient();
+
+        assertThat(client.events()).containsExactly("SUBSCRIBE", "PUBLISH 3", "closed");
+    }
+
+    @Test
+    void shouldHoldRequestsButNoAcknowledgementsUnderBackpressure() {
+        CompletableFuture<Void> stored = edge.fillWriteBuffer();
+        client.send(publish(1, 1), subscribe(2)).send(puback(3), PINGREQ);
+        assertThat(client.events()).containsExactly("acknowledged [COMPLETED 3]");
+        assertThat(client.written()).containsExactly("PINGRESP");
+
+        stored.complete(null);
+
+        assertThat(client.events()).containsExactly("PUBLISH 1", "SUBSCRIBE");
+    }
+
+    @Test
+    void shouldHoldOnlyThePausedConnectionUntilItsPauseEnds() {
+        var permit = new CompletableFuture<Void>();
+        client.publisher.pauseUntil(permit);
+        assertThat(client.send(publish(1, 1), publish(1, 2)).events()).isEmpty();
+        assertThat(edge.accepted(connect("other")).send(publish(1, 7)).events()).containsExactly("PUBLISH 7");
+
+        permit.complete(null);
+
+        assertThat(client.events()).containsExactly("PUBLISH 1", "PUBLISH 2");
+    }
+
+    @Test
+    void shouldPassOnTheMessagesOfAClientThatLeavesUnderBackpressure() {
+        var unused = edge.fillWriteBuffer();
+        // Reading pauses before all of these packets are decoded.
+        client.send(repeat(200, publish(0, 0)), DISCONNECT).socket.closeByClient();
+
+        assertThat(client.events()).hasSize(201).endsWith("PUBLISH 0", "closed normally");
+    }
+
+    @Test
+    void shouldHoldADisconnectUntilTheEarlierRequestsAreAnswered() {
+        assertThat(client.send(subscribe(1), publish(0, 0), DISCONNECT).events())
+                .containsExactly("SUBSCRIBE");
+
+        client.answers.remove().run();
+
+        assertThat(client.events()).containsExactly("PUBLISH 0", "closed normally");
+    }
+
+    @Test
+    void shouldHonorAHeldDisconnectAtATakeover() {
+        var unused = edge.fillWriteBuffer();
+        assertThat(client.send(publish(0, 0), DISCONNECT).events()).isEmpty();
+
+        ScriptedConnection next = edge.open(connect("c")).admit();
+
+        assertThat(client.events()).containsExactly("PUBLISH 0", "closed normally");
+        assertThat(next.events()).containsExactly("CONNECT", "opened");
+    }
+
+    @Test
+    void shouldPauseAClientThatSendsPingsWithoutReadingTheAnswers() {
+        client.socket.setClientReads(false);
+        client.send(repeat(5_000, PINGREQ));
+        assertThat(client.socket.hasUnread()).isTrue();
+
+        client.socket.setClientReads(true);
+
+        assertThat(client.written()).hasSize(5_000).containsOnly("PINGRESP");
+    }
+
+    @Test
+    void shouldNotLetWebSocketPingsDefeatAPause() {
+        CompletableFuture<Void> stored = edge.fillWriteBuffer();
+        ScriptedConnection browser = edge.open(MqttListener.WEBSOCKET)
+                .send(UPGRADE)
+                .send(binaryFrame(connect("browser")))
+                .admit()
+                .accept();
+        assertThat(browser.events()).containsExactly("CONNECT", "opened");
+
+        browser.send(repeat(200, binaryFrame(publish(0, 0))), WEBSOCKET_PING).send(WEBSOCKET_PING);
+        assertThat(browser.socket.hasUnread()).isTrue();
+
+        stored.complete(null);
+        assertThat(browser.events()).hasSize(200);
+        assertThat(browser.socket.hasUnread()).isFalse();
+    }
+}
