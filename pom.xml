@@ -309,7 +309,7 @@
             <systemPropertyVariables>
               <hereabouts.data>${hereabouts.data}</hereabouts.data>
               <jazzer.hooks>${fuzzing}</jazzer.hooks>
-              <jazzer.instrument>io.hereabouts.**,org.locationtech.jts.**,dev.cel.parser.*,dev.cel.checker.ExprChecker,dev.cel.runtime.standard.*,com.google.re2j.Parser</jazzer.instrument>
+              <jazzer.instrument>io.hereabouts.**,org.locationtech.jts.**,dev.cel.parser.*,dev.cel.checker.ExprChecker,dev.cel.runtime.standard.*,com.google.re2j.Parser,io.netty.handler.codec.**</jazzer.instrument>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
