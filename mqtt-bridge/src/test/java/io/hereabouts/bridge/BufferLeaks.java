@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
-import java.lang.management.ManagementFactory;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Objects;
-import javax.management.JMException;
-import javax.management.ObjectName;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -28,33 +25,38 @@ public final class BufferLeaks implements BeforeAllCallback, AfterAllCallback {
     private record Watch(CapturedLog log, ResourceLeakDetector.Level levelBefore) {}
 
     @Override
-    public void beforeAll(ExtensionContext context) {
-        var log = new CapturedLog(ResourceLeakDetector.class.getName());
-        context.getStore(NAMESPACE).put(Watch.class, new Watch(log, ResourceLeakDetector.getLevel()));
+    public void beforeAll(ExtensionContext context) throws InterruptedException {
+        ResourceLeakDetector.Level before = ResourceLeakDetector.getLevel();
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
+        // The leaks of earlier classes in this JVM must not fail this class.
+        reportLeaks();
+        var log = new CapturedLog(ResourceLeakDetector.class.getName());
+        context.getStore(NAMESPACE).put(Watch.class, new Watch(log, before));
     }
 
     @Override
-    public void afterAll(ExtensionContext context) throws JMException, InterruptedException {
+    public void afterAll(ExtensionContext context) throws InterruptedException {
         Watch watch = Objects.requireNonNull(context.getStore(NAMESPACE).remove(Watch.class, Watch.class));
         try (CapturedLog log = watch.log()) {
-            // The JVM has enqueued all references of one collection before it enqueues any of the next.
-            collectGarbage();
-            collectGarbage();
-            // Netty reports the collected buffers when it starts to track another one.
-            ByteBufAllocator.DEFAULT.directBuffer().release();
+            reportLeaks();
             assertThat(log.lines()).as("Netty's reports of leaks").noneMatch(line -> line.contains("LEAK:"));
         } finally {
             ResourceLeakDetector.setLevel(watch.levelBefore());
         }
     }
 
-    /** Uses the command {@code GC.run}, because integration tests run with {@code System.gc()} disabled. */
-    private static void collectGarbage() throws JMException, InterruptedException {
+    private static void reportLeaks() throws InterruptedException {
+        // The JVM has enqueued all references of one collection before it enqueues any of the next.
+        collectGarbage();
+        collectGarbage();
+        // Netty reports the collected buffers when it starts to track another one.
+        ByteBufAllocator.DEFAULT.directBuffer().release();
+    }
+
+    private static void collectGarbage() throws InterruptedException {
         var queue = new ReferenceQueue<Object>();
         var garbage = new WeakReference<>(new Object(), queue);
-        ManagementFactory.getPlatformMBeanServer()
-                .invoke(new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcRun", null, null);
+        System.gc();
         assertThat(queue.remove(Duration.ofMinutes(1).toMillis()) == garbage)
                 .as("garbage was collected")
                 .isTrue();

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.listener;
 
 import static io.hereabouts.bridge.listener.ClientBytes.PINGREQ;
 import static io.hereabouts.bridge.listener.ClientBytes.UPGRADE;
+import static io.hereabouts.bridge.listener.ClientBytes.ascii;
 import static io.hereabouts.bridge.listener.ClientBytes.connect;
 import static io.hereabouts.bridge.listener.ClientBytes.connectMqtt3;
 import static io.hereabouts.bridge.listener.ClientBytes.publish;
@@ -100,5 +101,29 @@ class ConnectionHandlerTest {
     @Test
     void shouldRefuseTheBridgeBitInMqtt5() {
         assertThat(edge.open(connectMqtt3("MQTT", 0x85)).written()).containsExactly("CONNACK 1");
+    }
+
+    @Test
+    void shouldLimitTheTotalLengthOfAliasedTopicNames() {
+        ScriptedConnection client = edge.accepted(connect("c"));
+        String half = "t".repeat(PacketReader.MAX_ALIASED_CHARACTERS / 2);
+        client.send(aliased(half, 1), aliased(half, 2), aliased(half, 1));
+        assertThat(client.written()).isEmpty();
+
+        assertThat(client.send(aliased("t", 3)).written()).containsExactly("DISCONNECT QUOTA_EXCEEDED");
+    }
+
+    private static byte[] aliased(String topic, int alias) {
+        return bytes("PUBLISH { '%s' { topic-alias %04X } }".formatted(topic, alias));
+    }
+
+    @Test
+    void shouldNotTakeAnUnfinishedHttpRequestForABug() {
+        ScriptedConnection client =
+                edge.open(MqttListener.WEBSOCKET).send(ascii("POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"));
+
+        client.socket.closeByClient();
+
+        assertThat(edge.refusals).isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import static io.hereabouts.bridge.listener.ClientBytes.connect;
 import static io.hereabouts.bridge.listener.ClientBytes.connectMqtt3;
 import static io.hereabouts.bridge.listener.ClientBytes.publish;
 import static io.hereabouts.bridge.listener.ClientBytes.pubrel;
+import static io.hereabouts.bridge.listener.ClientBytes.repeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.BufferLeaks;
@@ -11,6 +12,7 @@ import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -56,6 +58,14 @@ class IncomingPublishesTest {
         kafka.complete(null);
 
         assertThat(client.written()).containsExactly("PUBCOMP 1");
+    }
+
+    @Test
+    void shouldDisconnectAClientWithMoreWaitingPubrelsThanPacketIds() {
+        client.outcomes.addAll(Collections.nCopies(65_535, kafka));
+        assertThat(client.send(repeat(65_535, pubrel(1))).written()).isEmpty();
+
+        assertThat(client.send(pubrel(1)).written()).containsExactly("DISCONNECT QUOTA_EXCEEDED");
     }
 
     @Test

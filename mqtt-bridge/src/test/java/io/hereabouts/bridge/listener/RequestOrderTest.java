@@ -6,11 +6,13 @@ import static io.hereabouts.bridge.listener.ClientBytes.UPGRADE;
 import static io.hereabouts.bridge.listener.ClientBytes.WEBSOCKET_PING;
 import static io.hereabouts.bridge.listener.ClientBytes.binaryFrame;
 import static io.hereabouts.bridge.listener.ClientBytes.connect;
+import static io.hereabouts.bridge.listener.ClientBytes.frameHeader;
 import static io.hereabouts.bridge.listener.ClientBytes.puback;
 import static io.hereabouts.bridge.listener.ClientBytes.publish;
 import static io.hereabouts.bridge.listener.ClientBytes.repeat;
 import static io.hereabouts.bridge.listener.ClientBytes.subscribe;
 import static io.hereabouts.bridge.listener.ClientBytes.unsubscribe;
+import static io.hereabouts.testkit.mqtt.PacketNotation.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.BufferLeaks;
@@ -126,6 +128,33 @@ class RequestOrderTest {
 
         assertThat(client.events()).containsExactly("PUBLISH 0", "closed normally");
         assertThat(next.events()).containsExactly("CONNECT", "opened");
+    }
+
+    @Test
+    void shouldHonorADisconnectThatAPauseHasLeftUndecodedAtATakeover() {
+        var unused = edge.fillWriteBuffer();
+        assertThat(client.send(repeat(200, publish(0, 0)), DISCONNECT).events()).isEmpty();
+
+        edge.open(connect("c")).admit();
+
+        assertThat(client.events()).hasSize(201).endsWith("PUBLISH 0", "closed normally");
+    }
+
+    @Test
+    void shouldLimitTheLastPacketsOfAClosedConnection() {
+        var unused = edge.fillWriteBuffer();
+        ScriptedConnection browser = edge.open(MqttListener.WEBSOCKET)
+                .send(UPGRADE)
+                .send(binaryFrame(connect("browser")))
+                .admit()
+                .accept();
+        // Each packet has 500 bytes, and takes 13 kB when it is decoded.
+        byte[] burst = repeat(400, bytes("PUBLISH { 't' { %s } }".formatted("26 '' '' ".repeat(100))));
+        browser.send(frameHeader(burst.length), burst);
+
+        browser.socket.closeByClient();
+
+        assertThat(browser.events()).hasSizeBetween(300, 330).endsWith("closed");
     }
 
     @Test
