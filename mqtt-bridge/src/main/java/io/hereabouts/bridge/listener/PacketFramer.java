@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.mqtt.MqttDecoder;
+import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class PacketFramer extends ByteToMessageDecoder {
-
-    private static final int CONNECT_HEADER = 0x10;
 
     /** The size of the longest protocol name, which is {@code MQIsdp}, with its length and the protocol level. */
     private static final int PROTOCOL_BYTES = 9;
@@ -126,11 +125,11 @@ final class PacketFramer extends ByteToMessageDecoder {
 
     /** Checks as much of the next packet as has arrived. Returns its size, or 0 if it is incomplete. */
     private int checkNextPacket(ChannelHandlerContext ctx, ByteBuf bytes) {
-        int header = bytes.readUnsignedByte();
-        if (!hasPassedConnect && header != CONNECT_HEADER) {
+        boolean isConnect = bytes.readUnsignedByte() >> 4 == MqttMessageType.CONNECT.value();
+        if (!hasPassedConnect && !isConnect) {
             throw protocolError("the first packet is not a CONNECT");
         }
-        if (hasPassedConnect && header == CONNECT_HEADER) {
+        if (hasPassedConnect && isConnect) {
             throw protocolError("the client has sent a second CONNECT");
         }
         int length = VariableByteInteger.read(bytes);

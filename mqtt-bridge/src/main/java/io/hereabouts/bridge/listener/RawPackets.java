@@ -113,7 +113,11 @@ final class RawPackets {
             throw malformed("packet type 0 is reserved");
         }
         MqttMessageType type = MqttMessageType.valueOf(header >> 4);
-        if (protocol.version().equals("3.1") && (header & QOS) != 0 && type != MqttMessageType.PUBLISH) {
+        boolean isMqtt31 = protocol.version().equals("3.1");
+        if (isMqtt31 && type == MqttMessageType.CONNECT) {
+            // MQTT 3.1 does not use these flags in a CONNECT. Only later versions require them to be 0.
+            packet.setByte(0, header & ~FLAGS);
+        } else if (isMqtt31 && (header & QOS) != 0 && type != MqttMessageType.PUBLISH) {
             // MQTT 3.1 sets DUP in a repeated PUBREL, SUBSCRIBE or UNSUBSCRIBE, which Netty's decoder would refuse.
             packet.setByte(0, header & ~DUP);
         }
