@@ -42,6 +42,7 @@ final class ConnectionPipeline {
     private final BiConsumer<ConnectPacket, Transport> edge;
     private final ConnectedClients clients;
     private final SharedBudget unauthenticatedMemory = new SharedBudget(UnauthenticatedBytes.SHARED_BYTES);
+    private final SharedBudget aliasMemory = new SharedBudget(TopicAliases.SHARED_BYTES);
 
     /**
      * @param publishTimeout how long a PUBLISH may wait for Kafka before its client is disconnected
@@ -102,7 +103,7 @@ final class ConnectionPipeline {
         // These handlers turn the stream of bytes into valid packets.
         var decoder = new MqttDecoder(maxPacketBytes, MAX_CLIENT_ID);
         var framer = new PacketFramer(maxPacketBytes, decoder);
-        pipeline.addLast(framer, decoder, MqttEncoder.INSTANCE, new PacketReader());
+        pipeline.addLast(framer, decoder, MqttEncoder.INSTANCE, new PacketReader(new TopicAliases(aliasMemory)));
 
         // This handler passes the packets to the edge, and sends the edge's answers and deliveries.
         pipeline.addLast(new ConnectionHandler(channel, framer, clients, publishTimeout, clock, refusals, edge));

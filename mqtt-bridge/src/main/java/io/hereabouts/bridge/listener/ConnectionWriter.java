@@ -145,7 +145,7 @@ final class ConnectionWriter {
     void connack(boolean sessionPresent, @Nullable String assignedId, int maxInboundBytes) {
         var properties = new MqttProperties();
         properties.add(new IntegerProperty(RECEIVE_MAXIMUM, EdgeConfig.RECEIVE_MAXIMUM));
-        properties.add(new IntegerProperty(TOPIC_ALIAS_MAXIMUM, PacketReader.MAX_TOPIC_ALIAS));
+        properties.add(new IntegerProperty(TOPIC_ALIAS_MAXIMUM, TopicAliases.MAXIMUM));
         properties.add(new IntegerProperty(MAXIMUM_PACKET_SIZE, maxInboundBytes));
         if (assignedId != null) {
             properties.add(new StringProperty(ASSIGNED_CLIENT_IDENTIFIER, assignedId));

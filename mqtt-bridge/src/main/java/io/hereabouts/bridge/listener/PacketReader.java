@@ -65,11 +65,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
 
-    static final int MAX_TOPIC_ALIAS = 10;
-
-    /** The limit on the total length of the topic names that the Topic Aliases of one connection stand for. */
-    static final int MAX_ALIASED_CHARACTERS = 8 << 10;
-
     private static final int MAX_PACKETS_IN_FLIGHT = 65_535;
     private static final long LARGEST_PACKET_BYTES = 268_435_460L;
     private static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
@@ -78,12 +73,17 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
     /** The estimated memory of a decoded packet, topic filter or user property, apart from its text. */
     private static final long OBJECT_BYTES = 128;
 
+    private final TopicAliases aliases;
     private @Nullable MqttProtocol protocol;
 
-    /** The topic name of each Topic Alias; null until the client sets its first alias. */
-    private @Nullable String @Nullable [] aliases;
+    PacketReader(TopicAliases aliases) {
+        this.aliases = aliases;
+    }
 
-    private int aliasedCharacters;
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        aliases.release();
+    }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
@@ -192,41 +192,10 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
             throw protocolError("a client must not send a Subscription Identifier in a PUBLISH");
         }
         String sent = PacketProperties.requireValid(publish.variableHeader().topicName(), "topic name");
-        String topic = resolveAlias(sent, properties.number(TOPIC_ALIAS));
+        String topic = aliases.resolve(sent, properties.number(TOPIC_ALIAS));
         var message = message(topic, qos, header.isRetain(), ByteBufUtil.getBytes(publish.payload()), properties);
         long bytes = memory(publish, message.properties().all().size()) + topic.length() - sent.length();
         return new Inbound.Publish(publish.variableHeader().packetId(), message, bytes);
-    }
-
-    /** Returns the topic name of a PUBLISH, and stores it if the PUBLISH sets a Topic Alias (MQTT 5.0 §3.3.2.3.4). */
-    private String resolveAlias(String topic, @Nullable Long alias) {
-        if (alias == null) {
-            if (topic.isEmpty()) {
-                throw protocolError("the PUBLISH has neither a topic name nor a Topic Alias");
-            }
-            return topic;
-        }
-        if (alias == 0 || alias > MAX_TOPIC_ALIAS) {
-            throw new InvalidPacketException(
-                    ReasonCode.TOPIC_ALIAS_INVALID,
-                    "the Topic Alias is " + alias + ", expected 1 to " + MAX_TOPIC_ALIAS);
-        }
-        if (aliases == null) {
-            aliases = new String[MAX_TOPIC_ALIAS + 1];
-        }
-        String before = aliases[alias.intValue()];
-        String resolved = topic.isEmpty() ? before : topic;
-        if (resolved == null) {
-            throw protocolError("Topic Alias " + alias + " has not been set on this connection");
-        }
-        aliasedCharacters += resolved.length() - (before == null ? 0 : before.length());
-        if (aliasedCharacters > MAX_ALIASED_CHARACTERS) {
-            throw new InvalidPacketException(
-                    ReasonCode.QUOTA_EXCEEDED,
-                    "the topic names of all Topic Aliases may have " + MAX_ALIASED_CHARACTERS + " characters together");
-        }
-        aliases[alias.intValue()] = resolved;
-        return resolved;
     }
 
     private static ApplicationMessage message(

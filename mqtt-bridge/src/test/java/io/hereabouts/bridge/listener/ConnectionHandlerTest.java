@@ -104,13 +104,21 @@ class ConnectionHandlerTest {
     }
 
     @Test
-    void shouldLimitTheTotalLengthOfAliasedTopicNames() {
-        ScriptedConnection client = edge.accepted(connect("c"));
-        String half = "t".repeat(PacketReader.MAX_ALIASED_CHARACTERS / 2);
-        client.send(aliased(half, 1), aliased(half, 2), aliased(half, 1));
-        assertThat(client.written()).isEmpty();
+    void shouldRefuseOnlyLongAliasedTopicNamesWhileTheirSharedBudgetIsUsedUp() {
+        byte[] longAlias = aliased("t".repeat(65_535), 1);
+        long borrowed = 2 * 65_535 - TopicAliases.OWN_BYTES;
+        ScriptedConnection first = edge.accepted(connect("first")).send(longAlias, longAlias);
+        for (int i = 1; i < TopicAliases.SHARED_BYTES / borrowed; i++) {
+            assertThat(edge.accepted(connect("c" + i)).send(longAlias).written())
+                    .isEmpty();
+        }
 
-        assertThat(client.send(aliased("t", 3)).written()).containsExactly("DISCONNECT QUOTA_EXCEEDED");
+        ScriptedConnection late = edge.accepted(connect("late"));
+        assertThat(late.send(aliased("t", 2)).written()).isEmpty();
+        assertThat(late.send(longAlias).written()).containsExactly("DISCONNECT QUOTA_EXCEEDED");
+
+        first.socket.closeByClient();
+        assertThat(edge.accepted(connect("next")).send(longAlias).written()).isEmpty();
     }
 
     private static byte[] aliased(String topic, int alias) {

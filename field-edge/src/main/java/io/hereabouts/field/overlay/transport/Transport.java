@@ -9,7 +9,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -86,8 +87,8 @@ public final class Transport implements Protocol.Network, AutoCloseable {
 
     private final Options options;
     private final Listener listener;
-    private final EventLoopGroup thread =
-            new NioEventLoopGroup(1, new DefaultThreadFactory("hereabouts-overlay", true));
+    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("hereabouts-overlay", true), NioIoHandler.newFactory());
     private final @Nullable SslContext clientTls;
     private final Discovery discovery;
 
