@@ -199,6 +199,7 @@ public final class GroupKeys {
     }
 
     SslContextBuilder identify(SslContextBuilder client) {
-        return client.keyManager(key, chain);
+        // A certificate names an edge id and no host, because the addresses of moving edges change.
+        return client.keyManager(key, chain).endpointIdentificationAlgorithm(null);
     }
 }
