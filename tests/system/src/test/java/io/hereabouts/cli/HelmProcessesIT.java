@@ -15,6 +15,7 @@ import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -94,13 +95,15 @@ class HelmProcessesIT {
 
     @Test
     void shouldDeliverByNeighborhoodFromTlsOutsideToTcpInside() throws Exception {
+        // The certificate is for localhost, and not for the address of the pod.
+        InetAddress edgeAsLocalhost = InetAddress.getByAddress(
+                "localhost", InetAddress.getByName(pod("edge").address()).getAddress());
         try (MqttTestClient subscriber = inside("subscriber").build().connect();
                 MqttTestClient publisher = client("hereabouts-mqtt-external", 8883, "publisher")
                         .credentials("alice", PASSWORD)
-                        .configure(client -> client.sslConfig()
+                        .configure(client -> client.serverHost(edgeAsLocalhost)
+                                .sslConfig()
                                 .trustManagerFactory(PemFiles.trust("certificate", edgeKey.certificate()))
-                                // The certificate is for 127.0.0.1, and not for the address of the pod.
-                                .hostnameVerifier((host, session) -> true)
                                 .applySslConfig())
                         .build()
                         .connect()) {
