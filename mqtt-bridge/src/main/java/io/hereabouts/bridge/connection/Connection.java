@@ -136,7 +136,7 @@ final class Connection implements ClientConnection, Transport.Listener {
     @Override
     public void refuse(String tag, ReasonCode code, String reason) {
         refusals.count(client, "connect", tag, code, reason);
-        transport.refuse(code, reason);
+        transport.disconnect(code, reason);
     }
 
     @Override

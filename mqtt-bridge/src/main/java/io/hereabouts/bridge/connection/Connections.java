@@ -232,11 +232,11 @@ public final class Connections implements AutoCloseable {
     private void refuse(Client client, Transport transport, Throwable failure) {
         if (failure.getCause() instanceof DeniedException e) {
             refusals.countAndLog(client, "connect", e.denied.reason(), e.denied.detail());
-            transport.refuse(e.denied.code(), e.denied.text());
+            transport.disconnect(e.denied.code(), e.denied.text());
         } else if (!parsers.isShutdown()) {
             LOG.error("Failed to process a CONNECT from client {}", client.id(), failure);
             refusals.countAndLog(client, "connect", "bug", failure.toString());
-            transport.refuse(ReasonCode.UNSPECIFIED_ERROR, "internal error");
+            transport.disconnect(ReasonCode.UNSPECIFIED_ERROR, "internal error");
         }
     }
 

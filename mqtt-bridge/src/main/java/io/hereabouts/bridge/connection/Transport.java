@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The network connection of one client, as the edge sees it after the CONNECT. This interface hides Netty
  * from the rest of the edge.
  *
- * <p>The edge first calls {@link #admit}, and then {@link #accept}. It may call {@link #refuse} in place of either.
+ * <p>The edge first calls {@link #admit}, and then {@link #accept}. It may call {@link #disconnect} in place of either.
  * Thread-safe. No method blocks, the calls of one thread take effect in order, and calls after the end of the
  * connection have no effect.
  */
@@ -63,9 +63,6 @@ public interface Transport {
             Backpressure.Publisher publisher,
             PublishIntake publishes,
             SubscribeIntake subscriptions);
-
-    /** Sends a CONNACK with an error, and closes the connection. */
-    void refuse(ReasonCode code, String reason);
 
     /**
      * Writes the packets to the client, in order.

@@ -274,11 +274,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     }
 
     @Override
-    public void refuse(ReasonCode code, String reason) {
-        disconnect(code, reason);
-    }
-
-    @Override
     public void send(List<Outbound> packets, @Nullable Runnable written) {
         writer.executeIfOpen(() -> Objects.requireNonNull(accepted).outgoing().send(packets, written));
     }

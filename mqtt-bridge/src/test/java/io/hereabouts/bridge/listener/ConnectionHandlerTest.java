@@ -62,7 +62,7 @@ class ConnectionHandlerTest {
     void shouldDropThePacketsThatFollowARefusedConnect() {
         ScriptedConnection client = edge.open(connect("c"), PINGREQ, publish(1, 1));
 
-        client.transport().refuse(ReasonCode.NOT_AUTHORIZED, "");
+        client.transport().disconnect(ReasonCode.NOT_AUTHORIZED, "");
 
         assertThat(client.written()).containsExactly("CONNACK NOT_AUTHORIZED");
         assertThat(client.events()).containsExactly("CONNECT");

@@ -23,7 +23,7 @@ class ConnectionWriterTest {
     private Stream<String> reasonStrings(String reason, String connectProperties) {
         ScriptedConnection refused = edge.open(connect("refused", 0, connectProperties));
         ScriptedConnection accepted = edge.accepted(connect("accepted", 0, connectProperties));
-        refused.transport().refuse(ReasonCode.NOT_AUTHORIZED, reason);
+        refused.transport().disconnect(ReasonCode.NOT_AUTHORIZED, reason);
         accepted.transport().disconnect(ReasonCode.NOT_AUTHORIZED, reason);
         return Stream.of(refused, accepted)
                 .map(each -> WrittenPackets.reasonString(each.packets().get(0)));
@@ -67,7 +67,7 @@ class ConnectionWriterTest {
     void shouldRefuseAnMqtt3ClientWithAReturnCodeOfMqtt3(ReasonCode code, int returnCode) {
         ScriptedConnection client = edge.open(connectMqtt3("MQTT", 4));
 
-        client.transport().refuse(code, "no");
+        client.transport().disconnect(code, "no");
 
         assertThat(client.written()).containsExactly("CONNACK " + returnCode);
         assertThat(client.socket.isOpen()).isFalse();
