@@ -19,13 +19,12 @@ final class TopicAliases {
     static final int OWN_BYTES = 8 << 10;
     static final long SHARED_BYTES = 32L << 20;
 
-    private final SharedBudget shared;
+    private final MemoryAllowance memory;
     private final Map<Long, String> topics = new HashMap<>(0);
     private long bytes;
-    private long borrowed;
 
     TopicAliases(SharedBudget shared) {
-        this.shared = shared;
+        this.memory = new MemoryAllowance(OWN_BYTES, shared);
     }
 
     /**
@@ -57,24 +56,16 @@ final class TopicAliases {
         return before;
     }
 
-    /** Counts a change of the memory. Borrowed bytes are kept until {@link #release}, even if the names shrink. */
     private void grow(long change) {
-        long missing = bytes + change - OWN_BYTES - borrowed;
-        if (missing > 0) {
-            if (!shared.tryAdd(null, missing)) {
-                throw new InvalidPacketException(
-                        ReasonCode.QUOTA_EXCEEDED,
-                        "the edge's memory for the long topic names of Topic Aliases is full");
-            }
-            borrowed += missing;
+        if (!memory.tryGrowTo(bytes + change)) {
+            throw new InvalidPacketException(
+                    ReasonCode.QUOTA_EXCEEDED, "the edge's memory for the long topic names of Topic Aliases is full");
         }
         bytes += change;
     }
 
-    /** Returns the borrowed bytes to the shared budget. Call it once, when the connection has closed. */
+    /** Returns the borrowed bytes to the shared budget. Call it when the connection has closed. */
     void release() {
-        if (borrowed > 0) {
-            shared.add(null, -borrowed);
-        }
+        memory.release();
     }
 }

@@ -20,22 +20,21 @@ final class UnauthenticatedBytes extends ChannelInboundHandlerAdapter {
     static final long SHARED_BYTES = 64L << 20;
 
     private final int maxPacketBytes;
-    private final SharedBudget shared;
+    private final MemoryAllowance memory;
     private long received;
-    private long borrowed;
     private boolean isExceeded;
 
     UnauthenticatedBytes(int maxPacketBytes, SharedBudget shared) {
         this.maxPacketBytes = maxPacketBytes;
-        this.shared = shared;
+        this.memory = new MemoryAllowance(OWN_BYTES, shared);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         var bytes = (ByteBuf) message;
         received += bytes.readableBytes();
-        if (!isExceeded && received > OWN_BYTES) {
-            borrow(ctx, received - OWN_BYTES - borrowed);
+        if (!isExceeded) {
+            checkLimits(ctx);
         }
         if (isExceeded) {
             bytes.release();
@@ -44,12 +43,10 @@ final class UnauthenticatedBytes extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void borrow(ChannelHandlerContext ctx, long bytes) {
-        if (borrowed + bytes > maxPacketBytes) {
+    private void checkLimits(ChannelHandlerContext ctx) {
+        if (received - OWN_BYTES > maxPacketBytes) {
             refuse(ctx, ReasonCode.PACKET_TOO_LARGE, "the client has sent too many bytes before its CONNACK");
-        } else if (shared.tryAdd(null, bytes)) {
-            borrowed += bytes;
-        } else {
+        } else if (!memory.tryGrowTo(received)) {
             refuse(ctx, ReasonCode.SERVER_BUSY, "too many large CONNECTs are being received, try again later");
         }
     }
@@ -67,8 +64,6 @@ final class UnauthenticatedBytes extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        if (borrowed > 0) {
-            shared.add(null, -borrowed);
-        }
+        memory.release();
     }
 }
