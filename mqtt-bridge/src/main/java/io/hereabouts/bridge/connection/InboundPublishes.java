@@ -166,6 +166,11 @@ final class InboundPublishes implements PublishIntake {
     }
 
     @Override
+    public void dropped() {
+        refusals.countDroppedAtClose();
+    }
+
+    @Override
     public CompletableFuture<Void> released(int packetId) {
         return received.release(packetId);
     }

@@ -19,6 +19,9 @@ public interface PublishIntake {
      */
     CompletableFuture<Void> received(int packetId, ApplicationMessage message);
 
+    /** Counts a PUBLISH of QoS 0 that is not passed to {@link #received}, because the connection is closing. */
+    void dropped();
+
     /** Processes a PUBREL. The result completes when the PUBCOMP may be sent. */
     CompletableFuture<Void> released(int packetId);
 }

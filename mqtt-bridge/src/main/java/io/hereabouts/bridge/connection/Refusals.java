@@ -47,4 +47,9 @@ final class Refusals {
             metrics.dropped(DropReason.REFUSED, qos);
         }
     }
+
+    /** Counts a PUBLISH of QoS 0 that was not processed, because its connection is closing. */
+    void countDroppedAtClose() {
+        metrics.dropped(DropReason.CONNECTION_CLOSED, 0);
+    }
 }

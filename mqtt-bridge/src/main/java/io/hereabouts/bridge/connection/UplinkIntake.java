@@ -208,6 +208,11 @@ final class UplinkIntake implements PublishIntake {
     }
 
     @Override
+    public void dropped() {
+        others.dropped();
+    }
+
+    @Override
     public CompletableFuture<Void> released(int packetId) {
         return others.released(packetId);
     }

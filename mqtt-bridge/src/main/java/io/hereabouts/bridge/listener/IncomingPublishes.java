@@ -76,6 +76,7 @@ final class IncomingPublishes {
 
     void receive(Inbound.Publish publish) {
         if (ignoresPublishes) {
+            drop(publish);
             return;
         }
         int qos = publish.message().qos();
@@ -96,6 +97,16 @@ final class IncomingPublishes {
         unanswered.add(new Unanswered(publish.packetId(), qos, loop.ticker().nanoTime(), stored));
         if (unanswered.size() == 1) {
             answer();
+        }
+    }
+
+    /**
+     * Discards a PUBLISH of a connection that is closing. Only a message of QoS 0 counts as dropped. Any other is not
+     * acknowledged, so the client can send it again.
+     */
+    void drop(Inbound.Publish publish) {
+        if (publish.message().qos() == 0) {
+            intake.dropped();
         }
     }
 

@@ -68,6 +68,7 @@ final class RequestOrder {
 
     void add(Inbound.Request request) {
         if (heldBytes > MAX_HELD_BYTES_AT_CLOSE && !writer.isOpen()) {
+            drop(request);
             return;
         }
         held.add(request);
@@ -156,7 +157,14 @@ final class RequestOrder {
 
     /** Drops the waiting requests, and gives up the connection's turn. */
     void close() {
+        held.forEach(this::drop);
         held.clear();
         publisher.close();
+    }
+
+    private void drop(Inbound.Request request) {
+        if (request instanceof Inbound.Publish publish) {
+            publishes.drop(publish);
+        }
     }
 }

@@ -140,6 +140,16 @@ class IncomingPublishesTest {
     }
 
     @Test
+    void shouldCountTheMessagesOfQos0ThatArriveWhileItDrains() {
+        receive(1, 1, kafka);
+        client.transport().drain();
+
+        client.send(publish(0, 0), publish(1, 2));
+
+        assertThat(client.events()).containsExactly("PUBLISH 1", "dropped");
+    }
+
+    @Test
     void shouldDrainByTakingNoMoreAndAnsweringWhatItOwes() {
         receive(1, 1, kafka);
         client.transport().drain();

@@ -17,6 +17,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.BufferLeaks;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -154,7 +157,20 @@ class RequestOrderTest {
 
         browser.socket.closeByClient();
 
-        assertThat(browser.events()).hasSizeBetween(300, 330).endsWith("closed");
+        List<String> events = browser.events();
+        int published = Collections.frequency(events, "PUBLISH 0");
+        assertThat(published).isBetween(300, 330);
+        assertThat(Collections.frequency(events, "dropped")).isEqualTo(400 - published);
+        assertThat(events).endsWith("closed");
+    }
+
+    @Test
+    void shouldCountTheHeldMessagesOfQos0WhenTheEdgeDisconnectsTheClient() {
+        client.send(subscribe(1), publish(0, 0), publish(1, 2), unsubscribe(3), publish(0, 0));
+
+        client.transport().disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "");
+
+        assertThat(client.events()).containsExactly("SUBSCRIBE", "dropped", "dropped", "closed");
     }
 
     @Test

@@ -147,6 +147,11 @@ final class ScriptedConnection implements Transport.Listener, PublishIntake, Sub
     }
 
     @Override
+    public void dropped() {
+        events.add("dropped");
+    }
+
+    @Override
     public CompletableFuture<Void> released(int packetId) {
         events.add("PUBREL " + packetId);
         return Objects.requireNonNullElse(outcomes.poll(), STORED);

@@ -9,6 +9,7 @@ import java.util.Locale;
 public enum DropReason {
     KAFKA("Kafka did not acknowledge the publication"),
     REFUSED("the publication was refused, and QoS 0 and MQTT 3 have no reason code to report that"),
+    CONNECTION_CLOSED("the publisher's connection was closing before the edge could process the publication"),
     RETENTION("Kafka deleted records before they were read"),
     CLIENT_QUEUE_FULL("the client's queue at the edge is full"),
     OFFLINE("QoS 0 for a client that is not connected"),
