@@ -15,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.PrematureChannelClosureException;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -321,6 +322,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
                 || cause instanceof PrematureChannelClosureException) {
             // The network, TLS or WebSocket has failed. The packets that have arrived take effect in channelInactive.
             LOG.debug("The connection from {} has failed: {}", address(), cause.toString());
+            if (cause instanceof CorruptedWebSocketFrameException) {
+                refusals.accept("invalid_packet");
+            }
             writer.close();
         } else {
             LOG.error("Failed to serve the connection from {}", address(), cause);

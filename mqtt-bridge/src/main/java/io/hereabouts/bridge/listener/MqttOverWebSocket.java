@@ -30,7 +30,7 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
     /**
      * Twice the largest {@code mqtt.max-packet}, so that a packet just beyond that limit still gets its reason code.
      */
-    private static final int MAX_FRAME_BYTES = 2 * EdgeConfig.MAX_PACKET;
+    static final int MAX_FRAME_BYTES = 2 * EdgeConfig.MAX_PACKET;
 
     MqttOverWebSocket(String path) {
         super(WebSocketServerProtocolConfig.newBuilder()

@@ -5,6 +5,7 @@ import static io.hereabouts.bridge.listener.ClientBytes.UPGRADE;
 import static io.hereabouts.bridge.listener.ClientBytes.ascii;
 import static io.hereabouts.bridge.listener.ClientBytes.connect;
 import static io.hereabouts.bridge.listener.ClientBytes.connectMqtt3;
+import static io.hereabouts.bridge.listener.ClientBytes.frameHeader;
 import static io.hereabouts.bridge.listener.ClientBytes.publish;
 import static io.hereabouts.testkit.mqtt.PacketNotation.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -123,6 +124,17 @@ class ConnectionHandlerTest {
 
     private static byte[] aliased(String topic, int alias) {
         return bytes("PUBLISH { '%s' { topic-alias %04X } }".formatted(topic, alias));
+    }
+
+    @Test
+    void shouldCloseAConnectionAsSoonAsItAnnouncesAWebSocketFrameThatIsTooLarge() {
+        ScriptedConnection within = edge.acceptedWebSocket("within").send(frameHeader(MqttOverWebSocket.MAX_FRAME_BYTES));
+        ScriptedConnection beyond = edge.acceptedWebSocket("beyond").send(frameHeader(MqttOverWebSocket.MAX_FRAME_BYTES + 1));
+
+        assertThat(within.socket.isOpen()).isTrue();
+        assertThat(beyond.socket.isOpen()).isFalse();
+        assertThat(beyond.events()).endsWith("closed");
+        assertThat(edge.refusals).containsExactly("invalid_packet");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.hereabouts.bridge.listener;
 
 import static io.hereabouts.bridge.listener.ClientBytes.DISCONNECT;
 import static io.hereabouts.bridge.listener.ClientBytes.PINGREQ;
-import static io.hereabouts.bridge.listener.ClientBytes.UPGRADE;
 import static io.hereabouts.bridge.listener.ClientBytes.WEBSOCKET_PING;
 import static io.hereabouts.bridge.listener.ClientBytes.binaryFrame;
 import static io.hereabouts.bridge.listener.ClientBytes.connect;
@@ -16,7 +15,6 @@ import static io.hereabouts.testkit.mqtt.PacketNotation.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.BufferLeaks;
-import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.Collections;
 import java.util.List;
@@ -146,11 +144,7 @@ class RequestOrderTest {
     @Test
     void shouldLimitTheLastPacketsOfAClosedConnection() {
         var unused = edge.fillWriteBuffer();
-        ScriptedConnection browser = edge.open(MqttListener.WEBSOCKET)
-                .send(UPGRADE)
-                .send(binaryFrame(connect("browser")))
-                .admit()
-                .accept();
+        ScriptedConnection browser = edge.acceptedWebSocket("browser");
         // Each packet has 500 bytes, and takes 13 kB when it is decoded.
         byte[] burst = repeat(400, bytes("PUBLISH { 't' { %s } }".formatted("26 '' '' ".repeat(100))));
         browser.send(frameHeader(burst.length), burst);
@@ -187,12 +181,7 @@ class RequestOrderTest {
     @Test
     void shouldNotLetWebSocketPingsDefeatAPause() {
         CompletableFuture<Void> stored = edge.fillWriteBuffer();
-        ScriptedConnection browser = edge.open(MqttListener.WEBSOCKET)
-                .send(UPGRADE)
-                .send(binaryFrame(connect("browser")))
-                .admit()
-                .accept();
-        assertThat(browser.events()).containsExactly("CONNECT", "opened");
+        ScriptedConnection browser = edge.acceptedWebSocket("browser");
 
         browser.send(repeat(200, binaryFrame(publish(0, 0))), WEBSOCKET_PING).send(WEBSOCKET_PING);
         assertThat(browser.socket.hasUnread()).isTrue();

@@ -68,7 +68,17 @@ final class ScriptedEdge implements AutoCloseable {
 
     /** Returns an accepted TCP connection, whose CONNACK and first events have been taken. */
     ScriptedConnection accepted(byte[] connect) {
-        ScriptedConnection connection = open(connect).admit().accept();
+        return accept(open(connect));
+    }
+
+    /** Like {@link #accepted}, for a WebSocket connection of this client id. */
+    ScriptedConnection acceptedWebSocket(String client) {
+        byte[] connect = ClientBytes.binaryFrame(ClientBytes.connect(client));
+        return accept(open(MqttListener.WEBSOCKET).send(ClientBytes.UPGRADE).send(connect));
+    }
+
+    private static ScriptedConnection accept(ScriptedConnection connection) {
+        connection.admit().accept();
         assertThat(connection.written()).containsExactly("CONNACK");
         assertThat(connection.events()).containsExactly("CONNECT", "opened");
         return connection;
