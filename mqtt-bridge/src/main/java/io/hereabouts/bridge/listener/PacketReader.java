@@ -168,12 +168,15 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
         if (header.willQos() > MqttQoS.EXACTLY_ONCE.value()) {
             throw malformed("the will has QoS 3");
         }
-        // Netty's decoder skips a longer topic name, and reports it as null.
         String topic = payload.willTopic();
-        if (topic == null || !isTopicName(PacketProperties.requireValid(topic, "topic name of the will"))) {
+        if (topic == null) {
+            // MQTT allows such a topic name, but Netty's decoder skips it.
             throw new InvalidPacketException(
-                    ReasonCode.TOPIC_NAME_INVALID,
-                    "the topic name of the will must have 1 to 32,767 bytes, and no wildcard");
+                    ReasonCode.TOPIC_NAME_INVALID, "the topic name of the will exceeds the limit of 32,767 bytes");
+        }
+        if (!isTopicName(PacketProperties.requireValid(topic, "topic name of the will"))) {
+            throw new InvalidPacketException(
+                    ReasonCode.TOPIC_NAME_INVALID, "the topic name of the will is empty, or has a wildcard");
         }
         var properties = new PacketProperties(payload.willProperties());
         return Optional.of(new ConnectPacket.Will(

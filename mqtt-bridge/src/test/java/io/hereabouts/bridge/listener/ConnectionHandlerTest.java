@@ -81,6 +81,19 @@ class ConnectionHandlerTest {
         assertThat(beyond.written()).containsExactly("CONNACK PACKET_TOO_LARGE");
     }
 
+    @Test
+    void shouldLimitTheTopicNameOfAWill() {
+        String connect = "CONNECT { 'MQTT' 05 06 0000 {} 'c' {} '%s' '' }";
+        ScriptedConnection within = edge.open(bytes(connect.formatted("w".repeat(32_767))));
+        ScriptedConnection beyond = edge.open(bytes(connect.formatted("w".repeat(32_768))));
+
+        assertThat(within.connectPacket().will().orElseThrow().message().topic()).hasSize(32_767);
+        assertThat(beyond.packets())
+                .singleElement()
+                .returns("CONNACK TOPIC_NAME_INVALID", WrittenPackets::describe)
+                .returns("the topic name of the will exceeds the limit of 32,767 bytes", WrittenPackets::reasonString);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "MQTT, 0x84, 3.1.1, true",
