@@ -87,7 +87,8 @@ class ConnectionHandlerTest {
         ScriptedConnection within = edge.open(bytes(connect.formatted("w".repeat(32_767))));
         ScriptedConnection beyond = edge.open(bytes(connect.formatted("w".repeat(32_768))));
 
-        assertThat(within.connectPacket().will().orElseThrow().message().topic()).hasSize(32_767);
+        assertThat(within.connectPacket().will().orElseThrow().message().topic())
+                .hasSize(32_767);
         assertThat(beyond.packets())
                 .singleElement()
                 .returns("CONNACK TOPIC_NAME_INVALID", WrittenPackets::describe)
@@ -141,8 +142,10 @@ class ConnectionHandlerTest {
 
     @Test
     void shouldCloseAConnectionAsSoonAsItAnnouncesAWebSocketFrameThatIsTooLarge() {
-        ScriptedConnection within = edge.acceptedWebSocket("within").send(frameHeader(MqttOverWebSocket.MAX_FRAME_BYTES));
-        ScriptedConnection beyond = edge.acceptedWebSocket("beyond").send(frameHeader(MqttOverWebSocket.MAX_FRAME_BYTES + 1));
+        ScriptedConnection within =
+                edge.acceptedWebSocket("within").send(frameHeader(MqttOverWebSocket.MAX_FRAME_BYTES));
+        ScriptedConnection beyond =
+                edge.acceptedWebSocket("beyond").send(frameHeader(MqttOverWebSocket.MAX_FRAME_BYTES + 1));
 
         assertThat(within.socket.isOpen()).isTrue();
         assertThat(beyond.socket.isOpen()).isFalse();
