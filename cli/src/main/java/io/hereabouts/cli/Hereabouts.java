@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -80,7 +81,7 @@ public final class Hereabouts {
     static final int USAGE = 2;
 
     public static void main(String[] args) {
-        run(commandLine(), args);
+        run(args.length == 0 ? commandLine() : commandLineFor(args[0]), args);
     }
 
     /** Executes the command that the arguments select, and exits the JVM with its exit code. */
@@ -107,6 +108,27 @@ public final class Hereabouts {
             commands.getCommandSpec().removeSubcommand(command.getCommandName());
             commands.addSubcommand(command);
         }
+        return configured(commands);
+    }
+
+    /**
+     * Returns a tree with only the top-level command of this name, because reading the annotations of all commands would
+     * delay every start. For {@code help} and unknown names, returns the whole tree.
+     */
+    static CommandLine commandLineFor(String name) {
+        Command root = Hereabouts.class.getAnnotation(Command.class);
+        for (Class<?> type : root.subcommands()) {
+            if (type != HelpCommand.class
+                    && type.getAnnotation(Command.class).name().equals(name)) {
+                CommandLine commands = new CommandLine(CommandSpec.create().name(root.name())).addSubcommand(type);
+                CommandTree.addHelp(commands.getCommandSpec(), true);
+                return configured(commands);
+            }
+        }
+        return commandLine();
+    }
+
+    private static CommandLine configured(CommandLine commands) {
         return commands.setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Hereabouts::wrongUse)
                 .setExecutionExceptionHandler(Hereabouts::failed);

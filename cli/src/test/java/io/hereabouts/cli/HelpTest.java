@@ -44,6 +44,16 @@ class HelpTest {
     }
 
     @Test
+    void shouldShowTheSameHelpIfOnlyOneCommandIsLoaded() {
+        Hereabouts.commandLine().getSubcommands().forEach((name, command) -> assertThat(
+                        Hereabouts.commandLineFor(name).getSubcommands().get(name))
+                .extracting(CommandLine::getUsageMessage)
+                .isEqualTo(command.getUsageMessage()));
+        assertThat(Hereabouts.commandLineFor("pub").getSubcommands()).containsOnlyKeys("pub");
+        assertThat(Hereabouts.commandLineFor("help").getSubcommands()).containsKeys("pub", "world");
+    }
+
+    @Test
     void shouldShowExamplesThatParseInTheHelpOfEveryCommand() {
         CommandLine root = Hereabouts.commandLine();
         for (CommandLine command : withSubcommands(root).toList()) {
