@@ -152,6 +152,9 @@ public final class EmbeddedKafka implements AutoCloseable {
         // The value -1 lets the kernel size the socket buffers, as it does for our Kafka clients.
         s.put("socket.send.buffer.bytes", "-1");
         s.put("socket.receive.buffer.bytes", "-1");
+        // Registering the broker's thousands of metrics with JMX would cost time and memory.
+        s.put("metric.reporters", "");
+        s.put("metrics.jmx.exclude", ".*");
         return s;
     }
 
