@@ -52,6 +52,7 @@ public final class TopicAdmin implements AutoCloseable {
     /** The maximum time to wait until a new Kafka topic has acknowledged its probe records. */
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Duration PROBE_BACKOFF = Duration.ofMillis(50);
     private static final Logger LOG = LoggerFactory.getLogger(TopicAdmin.class);
 
     private final KafkaConnection kafka;
@@ -301,6 +302,9 @@ public final class TopicAdmin implements AutoCloseable {
         settings.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) PROBE_TIMEOUT.toMillis());
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) PROBE_TIMEOUT.toMillis() / 2);
+        // A broker rejects the probes until it has created all partitions. Kafka's backoff would grow to 1 s meanwhile.
+        settings.put(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, PROBE_BACKOFF.toMillis());
+        settings.put(ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG, PROBE_BACKOFF.toMillis());
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings)) {
             Map<TopicPartition, Future<RecordMetadata>> acks = new LinkedHashMap<>();
             for (TopicPartition partition : partitions) {
