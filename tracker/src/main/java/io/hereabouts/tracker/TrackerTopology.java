@@ -78,6 +78,9 @@ final class TrackerTopology {
         // If a tracker is killed, its partitions are assigned to other trackers only after this timeout.
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG), 10_000);
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG), 1_000);
+        // Before a task is restored, the consumer requests the changelog's offsets, and these requests wait behind a
+        // fetch.
+        s.put(StreamsConfig.restoreConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), 100);
         // Retries are quick because Kafka rejects the first write of a transaction until it has completed the previous
         // transaction.
         s.put(StreamsConfig.producerPrefix(ProducerConfig.RETRY_BACKOFF_MS_CONFIG), 10);
