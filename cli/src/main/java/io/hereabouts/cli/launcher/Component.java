@@ -198,7 +198,7 @@ public final class Component implements AutoCloseable {
         switch (kind) {
             case ROUTER -> services.router(metrics).awaitRunning(startTimeout());
             case RESOLVER -> Services.awaitReady(services.resolver(world(services), metrics), startTimeout());
-            case TRACKER -> services.tracker(world(services), metrics, Duration.ZERO, waits);
+            case TRACKER -> Services.awaitRunning(services.tracker(world(services), metrics), Duration.ZERO, waits);
             case CONSOLE ->
                 consoleUrl = Optional.of(
                         services.console(world(services), Map.of(), metrics).url());

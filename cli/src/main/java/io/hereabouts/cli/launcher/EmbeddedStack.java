@@ -22,6 +22,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a whole stack in one process: Kafka (unless the settings name an external one), the world model, a resolver, a
- * router and an edge. They are started in this order and closed in reverse. If a step fails, everything that was
+ * router, optionally a tracker, and an edge. They are started in this order and closed in reverse. If a step fails, everything that was
  * started is closed again. The stack stores its data in the directory of the setting {@code data}, and never deletes
  * it.
  */
@@ -48,6 +49,7 @@ public final class EmbeddedStack implements AutoCloseable {
     private final Started started = new Started();
     private final Wiring wiring;
     private final WorldSource world;
+    private final Optional<Tracker> tracker;
     private final Edge edge;
     private final Services services;
     private final ProcessHealth health;
@@ -58,7 +60,8 @@ public final class EmbeddedStack implements AutoCloseable {
             MeterRegistry metrics,
             List<PhysicalEntity> entities,
             ProcessHealth health,
-            Consumer<String> progress)
+            Consumer<String> progress,
+            boolean withTracker)
             throws StartException {
         this.health = health;
         this.progress = progress;
@@ -85,6 +88,8 @@ public final class EmbeddedStack implements AutoCloseable {
             progress.accept("starting the resolver and the router");
             Resolver resolver = step("resolver", () -> services.resolver(world, metrics));
             Routers router = step("router", () -> services.router(metrics));
+            // The resolver, the router and the tracker join their consumer groups and load their state concurrently.
+            this.tracker = withTracker ? Optional.of(launchTracker(metrics)) : Optional.empty();
             step("resolver", () -> {
                 Services.awaitReady(resolver, START_TIMEOUT);
                 return resolver;
@@ -135,7 +140,22 @@ public final class EmbeddedStack implements AutoCloseable {
             ProcessHealth health,
             Consumer<String> progress)
             throws StartException {
-        return new EmbeddedStack(settings, metrics, entities, health, progress);
+        return new EmbeddedStack(settings, metrics, entities, health, progress, /* withTracker= */ false);
+    }
+
+    /**
+     * Starts the stack like {@link #launch(StackSettings, MeterRegistry, List, ProcessHealth, Consumer)}, and a tracker
+     * along with it, which is quicker than a later {@link #startTracker}. Call {@link #awaitTracker} to wait until the
+     * tracker runs.
+     */
+    public static EmbeddedStack launchWithTracker(
+            StackSettings settings,
+            MeterRegistry metrics,
+            List<PhysicalEntity> entities,
+            ProcessHealth health,
+            Consumer<String> progress)
+            throws StartException {
+        return new EmbeddedStack(settings, metrics, entities, health, progress, /* withTracker= */ true);
     }
 
     /**
@@ -147,7 +167,7 @@ public final class EmbeddedStack implements AutoCloseable {
     }
 
     /**
-     * Creates health checks like {@link #health}, which also wait for {@link #startTracker} and {@link #startConsole}.
+     * Creates health checks like {@link #health}, which also wait for a tracker and a console.
      */
     public static ProcessHealth healthWithTrackerAndConsole() {
         ProcessHealth health = health();
@@ -162,11 +182,25 @@ public final class EmbeddedStack implements AutoCloseable {
      * has been called.
      */
     public Tracker startTracker(MeterRegistry metrics) throws StartException {
+        return awaitRunning(launchTracker(metrics));
+    }
+
+    /** Waits, without a timeout, until the tracker of {@link #launchWithTracker} runs. */
+    public void awaitTracker() throws StartException {
+        awaitRunning(tracker.orElseThrow());
+    }
+
+    private Tracker launchTracker(MeterRegistry metrics) throws StartException {
         health.starting("tracker", "is starting");
         progress.accept("starting the tracker");
-        return step(
-                "tracker",
-                () -> services.tracker(world, metrics, SILENT_WAIT, reason -> progress.accept("tracker: " + reason)));
+        return step("tracker", () -> services.tracker(world, metrics));
+    }
+
+    private Tracker awaitRunning(Tracker launched) throws StartException {
+        return step("tracker", () -> {
+            Services.awaitRunning(launched, SILENT_WAIT, reason -> progress.accept("tracker: " + reason));
+            return launched;
+        });
     }
 
     /**

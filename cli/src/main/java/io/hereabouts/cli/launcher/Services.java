@@ -86,21 +86,25 @@ final class Services {
         return router;
     }
 
-    /**
-     * Starts a tracker, and returns when it runs. There is no timeout, because restoring a large state can take very
-     * long and a restart would only repeat it.
-     *
-     * @param silence the time after which {@code waits} is told what the tracker is waiting for
-     */
-    Tracker tracker(WorldSource world, MeterRegistry metrics, Duration silence, Consumer<String> waits)
+    /** Starts a tracker without waiting for it; {@link #awaitRunning} waits. */
+    Tracker tracker(WorldSource world, MeterRegistry metrics)
             throws IOException, WorldUnavailableException, InterruptedException, TimeoutException {
         started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
         Tracker tracker = started.add(Tracker.launch(wiring.tracker(), world.world(), metrics));
         health.watch("tracker", tracker);
+        return tracker;
+    }
+
+    /**
+     * Waits until the tracker runs. There is no timeout, because restoring a large state can take very long and a
+     * restart would only repeat it.
+     *
+     * @param silence the time after which {@code waits} is told what the tracker is waiting for
+     */
+    static void awaitRunning(Tracker tracker, Duration silence, Consumer<String> waits) throws InterruptedException {
         if (!Readiness.await(tracker, silence, reason -> {}).isEmpty()) {
             var unused = Readiness.await(tracker, ChronoUnit.FOREVER.getDuration(), waits);
         }
-        return tracker;
     }
 
     Edge edge(MeterRegistry metrics) throws IOException, InvalidSettingsException {

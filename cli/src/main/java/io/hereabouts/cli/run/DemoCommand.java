@@ -137,12 +137,12 @@ public final class DemoCommand implements Callable<Integer> {
                 .getErr()
                 .println("starting Kafka, resolver, router, tracker and an MQTT edge in this process …");
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
-                EmbeddedStack stack = EmbeddedStack.launch(
+                EmbeddedStack stack = EmbeddedStack.launchWithTracker(
                         settings, endpoint.metrics(), town.join().entities(), health, line -> {})) {
             String console =
                     "console: " + stack.startConsole(endpoint.metrics()).url();
             stack.serve(endpoint);
-            stack.startTracker(endpoint.metrics());
+            stack.awaitTracker();
             if (field) {
                 print(console);
                 return new FieldDemo(directory.resolve("bus"), stack.mqttPort(), rate, this::print).run(limit, end);

@@ -56,7 +56,7 @@ public final class UpCommand implements Callable<Integer> {
         CompletableFuture<String> end = new CompletableFuture<>();
         ShutdownHook shutdown = ShutdownHook.onSignal(() -> end.complete(""));
         try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
-                EmbeddedStack stack = EmbeddedStack.launch(
+                EmbeddedStack stack = EmbeddedStack.launchWithTracker(
                         settings,
                         endpoint.metrics(),
                         List.of(),
@@ -64,7 +64,7 @@ public final class UpCommand implements Callable<Integer> {
                         spec.commandLine().getErr()::println)) {
             stack.serve(endpoint);
             URI console = stack.startConsole(endpoint.metrics()).url();
-            stack.startTracker(endpoint.metrics());
+            stack.awaitTracker();
             out.println(ListenerText.text(settings.mqtt().host(), stack.mqttPorts()) + ", Kafka on "
                     + stack.kafkaServers() + ", metrics and health on http://"
                     + settings.http().host() + ":"

@@ -47,9 +47,10 @@ class DemoIT {
         MeterRegistry metrics = new SimpleMeterRegistry();
         Town town = Town.generate(Town.DEFAULT_SEED);
         List<String> lines = new CopyOnWriteArrayList<>();
-        try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, town.entities());
+        try (EmbeddedStack stack = EmbeddedStack.launchWithTracker(
+                        settings, metrics, town.entities(), EmbeddedStack.health(), line -> {});
                 MqttTestClient events = MqttTestClient.connected(stack.mqttPort(), "events")) {
-            stack.startTracker(metrics);
+            stack.awaitTracker();
             events.subscribe("$hereabouts/events/#", MqttQos.AT_LEAST_ONCE);
             Demo demo = new Demo(town, "127.0.0.1", stack.mqttPort(), 100, metrics, lines::add, lines::add);
 
