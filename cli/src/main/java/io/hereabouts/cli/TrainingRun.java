@@ -1,51 +1,89 @@
 package io.hereabouts.cli;
 
-import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.TopicPartition;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.utils.Utils;
 
 /**
- * A program that loads the classes that short commands need. The {@code hereabouts} script runs it once to create an
- * archive for class data sharing, which makes later commands start faster. The run needs no server and changes nothing,
- * because its clients connect to a closed port.
+ * A program that loads the classes that the servers and the short commands need to start. The {@code hereabouts} script
+ * runs it once to create an archive for class data sharing, which makes later commands start faster. The run starts a
+ * whole stack, on free loopback ports and in a temporary directory, and sends a message through it.
  */
 final class TrainingRun {
 
-    private static final String NO_PORT = "1";
+    private static final long TIMEOUT_SECONDS = 90;
 
     private TrainingRun() {}
 
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("hereabouts-training");
+        Callable<Void> training = () -> {
+            importFile(directory);
+            runStack(directory);
+            return null;
+        };
+        try {
+            Executors.newSingleThreadExecutor(DaemonThreads.named("hereabouts-training"))
+                    .submit(training)
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            // The classes that have been loaded so far are still worth archiving.
+            System.err.println("The training run is incomplete: " + e);
+        } finally {
+            Utils.delete(directory.toFile());
+        }
+        System.exit(0);
+    }
+
+    private static void importFile(Path directory) throws IOException {
         Path file = Files.writeString(
-                Files.createTempFile("hereabouts", ".geojson"),
+                directory.resolve("world.geojson"),
                 """
                 {"type": "Feature", "id": "a", "geometry": {"type": "Point", "coordinates": [13.4, 52.5]}}
                 """);
-        try {
-            Hereabouts.commandLine().execute("world", "import", "--dry-run", "--category", "a", file.toString());
-        } finally {
-            Files.delete(file);
-        }
-        Hereabouts.commandLine().execute("pub", "-h", "127.0.0.1", "-p", NO_PORT, "-t", "a", "-m", "a");
+        execute("world", "import", "--dry-run", "--category", "a", file.toString());
+    }
 
-        KafkaConnection kafka = KafkaConnection.to("127.0.0.1:" + NO_PORT);
-        Admin admin = Admin.create(kafka.base("training"));
-        admin.describeTopics(List.of("a"));
-        new KafkaProducer<>(kafka.producer("training")).close(Duration.ZERO);
-        try (var consumer = new KafkaConsumer<>(kafka.consumer("training"))) {
-            TopicPartition partition = new TopicPartition("a", 0);
-            consumer.assign(List.of(partition));
-            consumer.seek(partition, 0);
-            consumer.poll(Duration.ofMillis(100));
+    private static void runStack(Path directory) throws Exception {
+        StackSettings settings = Settings.load(
+                Optional.empty(),
+                Map.of(
+                        "data", directory.toString(),
+                        "topics.partitions", "1",
+                        "kafka.port", "0",
+                        "mqtt.port", "0",
+                        "http.port", "0",
+                        "console.port", "0"),
+                Map.of());
+        ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
+        try (OpsEndpoint endpoint = OpsEndpoint.open(Settings.opsAddress(settings), health);
+                EmbeddedStack stack =
+                        EmbeddedStack.launchWithTracker(settings, endpoint.metrics(), List.of(), health, line -> {})) {
+            stack.serve(endpoint);
+            stack.startConsole(endpoint.metrics());
+            stack.awaitTracker();
+            String port = String.valueOf(stack.mqttPort());
+            execute("pub", "-h", "127.0.0.1", "-p", port, "-t", "a", "-q", "1", "--retain", "-m", "trained");
+            execute("sub", "-h", "127.0.0.1", "-p", port, "-t", "a", "-q", "1", "-C", "1");
         }
-        admin.close(Duration.ZERO);
-        System.exit(0);
+    }
+
+    private static void execute(String... args) {
+        Hereabouts.commandLineFor(args[0]).execute(args);
     }
 }

@@ -85,16 +85,15 @@ class ScriptIT {
         }
     }
 
-    /**
-     * This needs its own test because the script ignores a failed training run, and continues without a class data
-     * archive.
-     */
+    /** This needs its own test, because a failed training run only makes later starts slower. */
     @Test
     @Tag("slow")
-    void shouldCompleteTheTrainingRunWithoutServers() throws InterruptedException {
+    void shouldSendAMessageThroughAWholeStackInTheTrainingRun() throws InterruptedException {
         try (ChildProcess run = Jvm.of("training", TrainingRun.class).small(256).start()) {
-            assertThat(run.awaitExit(Duration.ofMinutes(1))).isZero();
-            assertThat(run.output()).contains("1 entity would be imported", "cannot connect to 127.0.0.1:1");
+            assertThat(run.awaitExit(Duration.ofMinutes(2))).isZero();
+            assertThat(run.output())
+                    .contains("1 entity would be imported", "trained")
+                    .doesNotContain("incomplete");
         }
     }
 
