@@ -33,6 +33,7 @@ public final class CompactedTopicWriter {
     private final String topic;
     private final Executor owner;
     private final Map<ByteBuffer, Desired> wanted = new HashMap<>();
+    private boolean flushScheduled;
 
     public CompactedTopicWriter(EdgeProducer producer, String topic, Executor owner) {
         this.producer = producer;
@@ -76,7 +77,16 @@ public final class CompactedTopicWriter {
         entry.inFlight = true;
         ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, entry.partition, key, entry.value);
         UserHeader.write(record.headers(), entry.user);
-        producer.send(record, (offset, failure) -> owner.execute(() -> finished(key, entry, version, failure == null)));
+        producer.append(
+                record, (offset, failure) -> owner.execute(() -> finished(key, entry, version, failure == null)));
+        // The records of this task, and of the tasks that are already queued, share one request to Kafka.
+        if (!flushScheduled) {
+            flushScheduled = true;
+            owner.execute(() -> {
+                flushScheduled = false;
+                producer.flush();
+            });
+        }
     }
 
     private void finished(byte[] key, Desired entry, long version, boolean success) {

@@ -126,8 +126,19 @@ public final class EdgeProducer implements AutoCloseable {
     }
 
     /** Sends a record without blocking. The outcome is reported on the producer's thread or the calling thread. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the callback says it all
     public void send(ProducerRecord<byte[], byte[]> record, Acknowledged done) {
+        if (append(record, done)) {
+            flush();
+        }
+    }
+
+    /**
+     * Adds a record to its batch, where it waits for {@code linger.ms} or for a {@link #flush}.
+     *
+     * @return whether the record is {@linkplain LoneRecords lone}
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback says it all
+    boolean append(ProducerRecord<byte[], byte[]> record, Acknowledged done) {
         boolean isLone = loneRecords.begin();
         try {
             producer.send(record, (metadata, failure) -> {
@@ -143,7 +154,12 @@ public final class EdgeProducer implements AutoCloseable {
             loneRecords.end();
             done.acknowledged(-1, e);
         }
-        if (isLone && lingers) {
+        return isLone;
+    }
+
+    /** Makes the producer send all batches now. Does not block. */
+    void flush() {
+        if (lingers) {
             flusher.execute(producer::flush);
         }
     }

@@ -26,7 +26,8 @@ public record EdgeProducers(
     /**
      * The default {@code linger.ms} for publications of QoS 0 and 1. A batch stays together on its way through the
      * router and back, so this one wait saves produce and fetch requests at both the edge and the router.
-     * {@link LoneRecords} are sent without waiting.
+     * {@link LoneRecords} are sent without waiting. Leases and interests linger too, but only until their
+     * {@link CompactedTopicWriter} flushes them.
      */
     private static final int LINGER_MILLIS = 10;
 
@@ -50,7 +51,8 @@ public record EdgeProducers(
                 lifecycle.own(EdgeProducer.open(
                         lingering(kafka), config.clientId("publications"), timeout, published, kafkaHealth)),
                 lifecycle.own(EdgeProducer.openWithoutTimeout(kafka, config.clientId("publications-qos-2"), published)),
-                lifecycle.own(EdgeProducer.open(kafka, config.clientId("control"), timeout, control, kafkaHealth)),
+                lifecycle.own(
+                        EdgeProducer.open(lingering(kafka), config.clientId("control"), timeout, control, kafkaHealth)),
                 kafkaHealth::isDown);
     }
 

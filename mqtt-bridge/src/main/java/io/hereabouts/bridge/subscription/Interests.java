@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class Interests {
 
     /**
-     * Sends requests for interests, and their withdrawals, to the resolvers. An implementation must keep their order,
-     * and retry failed writes.
+     * Sends requests for interests, and their withdrawals, to the resolvers. An implementation must keep their order
+     * for each interest, and retry failed writes.
      */
     public interface Requests {
         /**
@@ -40,6 +40,9 @@ public final class Interests {
          * @param user the user whose SUBSCRIBE has caused the request; null if there is none
          */
         void request(Interest interest, String descriptor, long requestId, @Nullable String user);
+
+        /** Reports that a request needs no further answer, because its interest is active or no longer wanted. */
+        default void ended(long requestId) {}
 
         void withdraw(Interest interest);
     }
@@ -450,9 +453,11 @@ public final class Interests {
     }
 
     private void endRequest(State state) {
-        requested.remove(state.requestId);
-        retries.remove(state);
-        unapplied.values().forEach(waiting -> waiting.remove(state));
+        if (requested.remove(state.requestId) != null) {
+            retries.remove(state);
+            unapplied.values().forEach(waiting -> waiting.remove(state));
+            requests.ended(state.requestId);
+        }
     }
 
     private void activateIfApplied(State state) {

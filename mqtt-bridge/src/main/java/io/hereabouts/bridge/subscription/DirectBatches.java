@@ -1,0 +1,70 @@
+package io.hereabouts.bridge.subscription;
+
+import io.hereabouts.model.interest.Interest;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+
+/**
+ * Collects the writes of {@linkplain Interest#isDirect direct interests} in batches, as in a group commit. A batch
+ * costs a barrier in every partition of {@code filters}, however few interests it has. The next batch therefore waits
+ * until the last request of the previous batch has ended, or until the next {@link #tick}. A request on a quiet edge
+ * does not wait. Confined to the edge loop.
+ */
+final class DirectBatches {
+    /** The request id of a withdrawal, which gets no answer. */
+    static final long NO_REQUEST = 0;
+
+    private record Write(long requestId, Runnable send) {}
+
+    private final Executor loop;
+    private final Map<Interest, Write> next = new LinkedHashMap<>();
+    private long awaited = NO_REQUEST;
+    private boolean scheduled;
+
+    DirectBatches(Executor loop) {
+        this.loop = loop;
+    }
+
+    /** Adds a request or a withdrawal to the next batch, in place of any unsent write of the same interest. */
+    void add(Interest interest, long requestId, Runnable send) {
+        next.put(interest, new Write(requestId, send));
+        schedule();
+    }
+
+    /** Reports that the interest of a request is active, or no longer wanted. */
+    void ended(long requestId) {
+        if (requestId == awaited) {
+            tick();
+        }
+    }
+
+    /** Stops waiting for the previous batch, whose requests may never be answered. Must be called periodically. */
+    void tick() {
+        awaited = NO_REQUEST;
+        schedule();
+    }
+
+    boolean isEmpty() {
+        return next.isEmpty();
+    }
+
+    /** Sends the batch after the tasks that are queued on the edge loop, so that it includes their writes. */
+    private void schedule() {
+        if (!scheduled && awaited == NO_REQUEST && !next.isEmpty()) {
+            scheduled = true;
+            loop.execute(this::send);
+        }
+    }
+
+    private void send() {
+        scheduled = false;
+        for (Write write : next.values()) {
+            write.send().run();
+            if (write.requestId() != NO_REQUEST) {
+                awaited = write.requestId();
+            }
+        }
+        next.clear();
+    }
+}
