@@ -50,6 +50,8 @@ public final class FilterWriter implements AutoCloseable {
         // Keep batches small. A decision starts a batch in many partitions, mostly for a few bytes, and the producer
         // pools the memory of a batch instead of freeing it.
         settings.put(ProducerConfig.BATCH_SIZE_CONFIG, 16_384);
+        // The records of a decision or a barrier share one request. Otherwise the first record would be sent alone.
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 1);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 20_000);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 20_000);
