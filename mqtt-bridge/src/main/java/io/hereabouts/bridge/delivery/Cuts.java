@@ -41,6 +41,14 @@ final class Cuts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cuts.class);
     private static final long POLL_MILLIS = 100;
 
+    /**
+     * The pause after a cut, for each session that shared it. While a crowd of sessions is moving here, few large cuts
+     * leave more CPU time for the clients that still wait for their CONNACK.
+     */
+    private static final long PAUSE_MILLIS_PER_SESSION = 5;
+
+    private static final long MAX_PAUSE_MILLIS = 1_000;
+
     private record Request(TopicPartition log, CompletableFuture<Long> cut) {}
 
     private final EdgeConfig config;
@@ -80,6 +88,7 @@ final class Cuts implements AutoCloseable {
             while (!batch.isEmpty() && !answer(batch)) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
+            TimeUnit.MILLISECONDS.sleep(Math.min(MAX_PAUSE_MILLIS, PAUSE_MILLIS_PER_SESSION * batch.size()));
         } catch (InterruptedException e) {
             LOG.debug("Stopped determining the cut offsets of the deliveries, because the edge is stopping");
         }

@@ -150,7 +150,8 @@ final class RetainedReader {
         }
         lookups.submit(lookup);
         if (idle.getAndSet(false)) {
-            reader.consumer().wakeup();
+            // The tasks that are already queued may submit lookups too, which then share one request to Kafka.
+            loop.execute(() -> reader.consumer().wakeup());
         }
     }
 

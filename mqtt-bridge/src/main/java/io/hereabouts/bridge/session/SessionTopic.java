@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -90,9 +91,13 @@ public final class SessionTopic implements SessionStore {
             List<ConsumerRecord<byte[], byte[]>> records = reader.poll();
             if (!records.isEmpty()) {
                 // Each record is a separate task of the edge loop. The reader waits for these tasks before it polls
-                // again, so that it cannot flood the loop.
-                records.forEach(record -> loop.execute(() -> each.accept(record)));
-                loop.submit(() -> true).join();
+                // again, so that it cannot flood the loop. The loop queues the tasks itself, so that one commit follows
+                // all of them.
+                loop.compose(() -> {
+                            records.forEach(record -> loop.execute(() -> each.accept(record)));
+                            return loop.submit(() -> true);
+                        })
+                        .join();
             }
         }));
     }
@@ -102,19 +107,23 @@ public final class SessionTopic implements SessionStore {
         Map<String, Object> settings = config.kafka().producer(config.clientId("commits"));
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, Integer.MAX_VALUE);
+        // The records of a commit wait for its flush, so that they share one request to Kafka.
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 1_000);
         KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings);
         ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named(config.clientId("commits")));
         lifecycle.own(() -> {
             thread.shutdownNow();
             producer.close(Duration.ZERO);
         });
+        String topic = config.topics().sessions();
+        Callback callback = (metadata, failure) -> failed(failure, producer, thread);
         return entries -> thread.execute(() -> {
             try {
                 for (SessionLog.Entry entry : entries) {
-                    var record = new ProducerRecord<>(
-                            config.topics().sessions(), 0, entry.key().bytes(), entry.value());
-                    var unused = producer.send(record, (metadata, failure) -> failed(failure, producer, thread));
+                    var unused = producer.send(
+                            new ProducerRecord<>(topic, 0, entry.key().bytes(), entry.value()), callback);
                 }
+                producer.flush();
             } catch (KafkaException | IllegalStateException e) {
                 failed(e, producer, thread);
             }
