@@ -6,6 +6,7 @@ import io.hereabouts.bridge.session.SessionState.Transition;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -123,7 +124,7 @@ final class HandOver {
             // A session that this edge had handed over before its restart is not restored, because the session and its
             // wills now belong to the edge with the later claim.
             if (isOwner(stored) || !stored.cursor().getReleased()) {
-                lifecycle.restore(own, stored, true);
+                lifecycle.restore(own, stored, stored.cursor(), true);
                 own.written.session = own.session;
                 held.release(client);
                 writer.changed(own);
@@ -199,17 +200,21 @@ final class HandOver {
 
     private void acquire(OwnClaim own) {
         StoredClaim before = peers.registry().lastWithCursor(own.client, own.id).orElse(null);
-        if (before != null && isReleasing(before) && clock.millis() < releaseDeadline(own, before)) {
+        SessionCursor cursor = before == null ? null : before.cursor();
+        if (before != null
+                && cursor != null
+                && isReleasing(before, cursor)
+                && clock.millis() < releaseDeadline(own, cursor)) {
             return;
         }
         acquiring.remove(own.client);
         own.apply(Transition.ACQUIRE);
-        if (before != null) {
+        if (before != null && cursor != null) {
             // The session ends if this claim, or any claim since the stored cursor, comes from a CONNECT with Clean
             // Start. The session is loaded even then, because its wills still have to be published.
             boolean resumable = !own.claim.getCleanStart()
                     && peers.registry().session(own.client, own.id).isPresent();
-            lifecycle.restore(own, before, resumable);
+            lifecycle.restore(own, before, cursor, resumable);
             if (own.session != null) {
                 metrics.session(own.claim.getAdopts() == null ? "resumed" : "adopted");
             }
@@ -218,17 +223,17 @@ final class HandOver {
         writer.changed(own);
     }
 
-    private long releaseDeadline(OwnClaim own, StoredClaim before) {
+    private long releaseDeadline(OwnClaim own, SessionCursor before) {
         boolean mayBeWriting = !own.claim.getCleanStart()
-                && before.cursor().getReceived().stream()
+                && before.getReceived().stream()
                         .anyMatch(publish -> !publish.getKey().isEmpty());
         return acquiring.getOrDefault(own.client, 0L) + (mayBeWriting ? WRITE_TIMEOUT_MILLIS : 0);
     }
 
-    private boolean isReleasing(StoredClaim before) {
+    private boolean isReleasing(StoredClaim before, SessionCursor cursor) {
         return !before.edge().equals(peers.self().value())
                 && (peers.isResponsive(before.edge()) || before.id().equals(SessionTransfer.OFFERED))
-                && !before.cursor().getReleased();
+                && !cursor.getReleased();
     }
 
     /**
@@ -266,15 +271,10 @@ final class HandOver {
     }
 
     private void release(OwnClaim own, boolean deleted) {
-        if (deleted) {
-            own.apply(Transition.RELEASE);
-        } else {
-            // The session is written twice, and only the second cursor is marked as released. The new owner proceeds as
-            // soon as it reads that cursor. A write puts its tombstones after its cursor, so they have to be in the
-            // first write. The claim itself is not deleted, because its Clean Start may have ended an earlier session,
-            // which could otherwise be resumed.
-            writer.writeNow(own);
-            own.apply(Transition.RELEASE);
+        own.apply(Transition.RELEASE);
+        if (!deleted) {
+            // The claim is not deleted, because its Clean Start may have ended an earlier session, which could
+            // otherwise be resumed.
             writer.writeNow(own);
         }
         writer.forget(own);

@@ -26,7 +26,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,23 +137,42 @@ final class SessionEncoder {
             written.at = now;
         }
         parts.forEach((part, value) -> addIfChanged(own.key(part), written.parts.put(part, value), value, out));
+        LastLocation last = sessions.locations().last(own.client);
+        List<SessionLog.Entry> tombstones = tombstones(own, unsubscribed, parts.keySet());
+        boolean releases = hasCursor && own.state() == SessionState.GONE && Objects.equals(session, own.session);
         if (hasCursor || hadCursor) {
-            LastLocation last = sessions.locations().last(own.client);
             out.add(new SessionLog.Entry(
                     own.key(SessionKey.CURSOR),
-                    hasCursor ? Framing.encode(cursor(own, session, queue, storedEvents, last)) : null));
+                    hasCursor
+                            ? Framing.encode(
+                                    cursor(session, releases && tombstones.isEmpty(), queue, storedEvents, last))
+                            : null));
         }
+        out.addAll(tombstones);
+        if (releases && !tombstones.isEmpty()) {
+            // The new owner proceeds as soon as it reads a released cursor, so that cursor must be the last record.
+            out.add(new SessionLog.Entry(
+                    own.key(SessionKey.CURSOR),
+                    Framing.encode(cursor(session, /* released= */ true, queue, storedEvents, last))));
+        }
+    }
+
+    /** Returns tombstones for the removed subscriptions, and for the written parts that are no longer current. */
+    private static List<SessionLog.Entry> tombstones(OwnClaim own, List<String> unsubscribed, Set<String> current) {
+        WrittenSession written = own.written;
+        List<SessionLog.Entry> tombstones = new ArrayList<>(0);
         for (String part : unsubscribed) {
             if (written.subscriptions.remove(part) != null) {
-                out.add(new SessionLog.Entry(own.key(part), null));
+                tombstones.add(new SessionLog.Entry(own.key(part), null));
             }
         }
         for (String part : List.copyOf(written.parts.keySet())) {
-            if (!parts.containsKey(part)) {
+            if (!current.contains(part)) {
                 written.parts.remove(part);
-                out.add(new SessionLog.Entry(own.key(part), null));
+                tombstones.add(new SessionLog.Entry(own.key(part), null));
             }
         }
+        return tombstones;
     }
 
     /**
@@ -180,12 +201,11 @@ final class SessionEncoder {
     }
 
     static SessionCursor cursor(
-            OwnClaim own,
             @Nullable Session session,
+            boolean released,
             @Nullable StoredQueue queue,
             @Nullable StoredEvents events,
             @Nullable LastLocation last) {
-        boolean released = own.state() == SessionState.GONE;
         StoredLocation location = last == null ? null : last.toRecord();
         if (session == null) {
             return new SessionCursor(0L, 0L, "", released, List.of(), location, null, null);

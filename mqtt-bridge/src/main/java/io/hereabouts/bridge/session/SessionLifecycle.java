@@ -132,10 +132,10 @@ final class SessionLifecycle {
     /**
      * Loads a stored session, and schedules its wills. An expired session is ended instead.
      *
+     * @param cursor the decoded cursor of {@code stored}
      * @param resumable false to end the session even if it has not expired
      */
-    void restore(OwnClaim own, StoredClaim stored, boolean resumable) {
-        SessionCursor cursor = stored.cursor();
+    void restore(OwnClaim own, StoredClaim stored, SessionCursor cursor, boolean resumable) {
         long now = clock.millis();
         long disconnectedAt = peers.registry().disconnectedAt(stored, cursor, now);
         Outbox outbox = decode(stored, cursor.getQueue());
@@ -249,7 +249,10 @@ final class SessionLifecycle {
     void attach(OwnClaim own, ClientConnection connection) {
         ClientConnection.Request request = connection.request();
         ClientConnection.Identity identity = request.identity();
-        own.claim = SessionClaim.newBuilder(own.claim).setUser(identity.user()).build();
+        if (!Objects.equals(own.claim.getUser(), identity.user())) {
+            own.claim =
+                    SessionClaim.newBuilder(own.claim).setUser(identity.user()).build();
+        }
         Session session = own.session;
         own.apply(session == null ? Transition.BEGIN : Transition.RESUME);
         if (session == null) {

@@ -108,7 +108,11 @@ public final class SessionTransfer {
         return Optional.of(new Snapshot(
                 own.claim.getUser(),
                 SessionEncoder.cursor(
-                        own, session, queue, null, table.locations().last(client)),
+                        session,
+                        /* released= */ false,
+                        queue,
+                        null,
+                        table.locations().last(client)),
                 table.ofClient(client)));
     }
 
