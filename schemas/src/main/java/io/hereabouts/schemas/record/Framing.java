@@ -1,8 +1,5 @@
 package io.hereabouts.schemas.record;
 
-import io.hereabouts.schemas.avro.EntityState;
-import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.avro.TrackedEntity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,7 +10,6 @@ import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.specific.SpecificDatumReader;
-import org.apache.avro.specific.SpecificDatumWriter;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.avro.specific.SpecificRecordBase;
 import org.apache.avro.util.ClassSecurityValidator;
@@ -94,7 +90,6 @@ public final class Framing {
     static final class Codec {
         private final SchemaTable schemas;
         private final IdentityHashMap<Schema, SpecificDatumReader<SpecificRecord>> readers = new IdentityHashMap<>();
-        private final IdentityHashMap<Schema, SpecificDatumWriter<SpecificRecord>> writers = new IdentityHashMap<>();
         private final FastBytes out = new FastBytes();
         private final BinaryEncoder encoder = EncoderFactory.get().binaryEncoder(out, null);
         private BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(new byte[0], null);
@@ -109,14 +104,9 @@ public final class Framing {
                 out.reset();
                 out.write(0);
                 out.writeInt(schemas.idOf(schema));
-                if (record instanceof Publication || record instanceof TrackedEntity || record instanceof EntityState) {
-                    // These records are frequent. Their generated encoder writes the same bytes faster, because it does
-                    // not resolve each union at run time.
-                    ((SpecificRecordBase) record).customEncode(encoder);
-                } else {
-                    writers.computeIfAbsent(schema, s -> new SpecificDatumWriter<>(s))
-                            .write(record, encoder);
-                }
+                // The generated encoder writes the same bytes as a DatumWriter. It is faster, because it does not
+                // interpret the schema.
+                ((SpecificRecordBase) record).customEncode(encoder);
                 encoder.flush();
                 return out.toByteArray();
             } catch (IOException e) {
