@@ -369,7 +369,9 @@ public final class Outbox {
         return isCatchingUp()
                 || events.needOwnCursor(client)
                 || losses.count() > 0
-                || placeholders.stream().anyMatch(each -> each.toRecord().isPresent())
+                || (!placeholders.isEmpty()
+                        && placeholders.stream()
+                                .anyMatch(each -> each.toRecord().isPresent()))
                 || (oldest != null && oldest.round != outboxes.round());
     }
 

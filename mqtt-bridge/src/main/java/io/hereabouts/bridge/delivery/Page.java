@@ -42,7 +42,13 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
 
     private record Kind(TopicPartition log, Recipient recipient) {}
 
+    /** The page without copies. Both ends of most stored queues are empty. */
+    private static final Page EMPTY = new Page(Framing.encode(new QueuePage(List.of(), List.of())), 0, 0, 0, Map.of());
+
     static Page of(Collection<Copy> copies) {
+        if (copies.isEmpty()) {
+            return EMPTY;
+        }
         Map<Kind, Integer> kinds = new LinkedHashMap<>();
         List<QueuedCopy> encoded = new ArrayList<>(copies.size());
         long offset = 0;
@@ -90,6 +96,9 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
     static List<Copy> decode(String client, ByteBuffer framed) throws UndecodableException {
         byte[] bytes = new byte[framed.remaining()];
         framed.duplicate().get(bytes);
+        if (Arrays.equals(bytes, EMPTY.framed)) {
+            return List.of();
+        }
         if (Framing.schemaId(bytes) != SchemaIds.QUEUE_PAGE) {
             throw new UndecodableException("queue page: unexpected schema id " + Framing.schemaId(bytes));
         }

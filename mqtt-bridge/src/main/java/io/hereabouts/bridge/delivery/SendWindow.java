@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -89,8 +90,10 @@ final class SendWindow {
 
     /** Returns the packet ids in the order of {@link #copies}. An id is negated if the client's PUBREC has arrived. */
     List<Integer> packetIds() {
-        return inFlight.values().stream()
-                .map(copy -> copy.state == Copy.State.RECEIVED ? -copy.packetId : (int) copy.packetId)
-                .toList();
+        List<Integer> ids = new ArrayList<>(inFlight.size());
+        for (Copy copy : inFlight.values()) {
+            ids.add(copy.state == Copy.State.RECEIVED ? -copy.packetId : copy.packetId);
+        }
+        return ids;
     }
 }

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +35,26 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
      */
     public static StoredOutbox of(Outbox outbox, LogPosition consumed, boolean lagging, DeliveryLog log) {
         CopyQueue waiting = outbox.waiting;
-        Page front = Page.of(Stream.concat(outbox.window.copies().stream(), waiting.front().stream())
-                .toList());
+        List<Copy> first = new ArrayList<>(outbox.window.copies());
+        first.addAll(waiting.front());
+        Page front = Page.of(first);
         Page back = Page.of(waiting.back());
         LogPosition position = outbox.progress.position(consumed);
         Map<Long, byte[]> pages = new LinkedHashMap<>();
-        waiting.pages().forEach(page -> pages.put(waiting.firstPage() + pages.size(), page.framed()));
+        for (Page page : waiting.pages()) {
+            pages.put(waiting.firstPage() + pages.size(), page.framed());
+        }
         Map<String, Long> needs = new HashMap<>();
         if (lagging) {
             needs.put(log.of(position.edge()).topic(), position.offset());
-            Stream.concat(Stream.of(front, back), waiting.pages().stream())
-                    .forEach(page -> page.needs().forEach((topic, offset) -> needs.merge(topic, offset, Math::min)));
+            BiConsumer<String, Long> need = (topic, offset) -> needs.merge(topic, offset, Math::min);
+            front.needs().forEach(need);
+            waiting.pages().forEach(page -> page.needs().forEach(need));
+            back.needs().forEach(need);
+        }
+        List<StoredPlaceholder> placeholders = new ArrayList<>(0);
+        for (Placeholder placeholder : outbox.placeholders) {
+            placeholder.toRecord().ifPresent(placeholders::add);
         }
         outbox.changed = false;
         return new StoredOutbox(
@@ -60,9 +71,7 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                         needs,
                         outbox.losses.count(),
                         outbox.upgradesQos,
-                        outbox.placeholders.stream()
-                                .flatMap(each -> each.toRecord().stream())
-                                .toList()),
+                        placeholders),
                 pages);
     }
 

@@ -315,13 +315,24 @@ final class SessionWriter {
         if (own.written.cursor == Cursor.LAGGING_QUEUE) {
             laggingClaims.add(own);
         }
-        if (next.stream().anyMatch(entry -> size(entry) > TopicCatalogue.MAX_VALUE_BYTES)) {
+        if (hasOversized(next)) {
             next.removeIf(entry -> entry.value() != null && !entry.key().part().equals(SessionKey.CLAIM));
             loop.execute(() -> own.driver.tooLarge(own));
         }
-        entries.addAll(next);
-        bytes += next.stream().mapToLong(SessionWriter::size).sum();
+        for (SessionLog.Entry entry : next) {
+            entries.add(entry);
+            bytes += size(entry);
+        }
         own.written.moveWaitersTo(waiters);
+    }
+
+    private static boolean hasOversized(List<SessionLog.Entry> entries) {
+        for (SessionLog.Entry entry : entries) {
+            if (size(entry) > TopicCatalogue.MAX_VALUE_BYTES) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static int size(SessionLog.Entry entry) {

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,10 +13,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * The subscriptions of the sessions on an edge. Each subscription in the {@link SubscriptionTable} holds its interests,
@@ -161,19 +160,25 @@ public final class Subscriptions {
      *     again. The callback must not call this class.
      */
     public boolean areSettledOrWatch(String client, Consumer<String> wake) {
-        return areSettledOrWatch(
-                table.ofClient(client).stream().map(each -> each.interest(edge)), new Watcher(client, wake));
+        List<Interest> awaited = new ArrayList<>();
+        for (Subscription subscription : table.ofClient(client)) {
+            awaited.add(subscription.interest(edge));
+        }
+        return areSettledOrWatch(awaited, new Watcher(client, wake));
     }
 
     /**
      * Returns whether all the interests are active or refused. If not, registers the watcher on the last interest that
      * is neither, because interests are answered roughly in the order of their requests.
      */
-    private boolean areSettledOrWatch(Stream<Interest> awaited, Watcher watcher) {
-        Optional<Interest> last =
-                awaited.filter(each -> !interests.isSettled(each)).reduce((earlier, later) -> later);
-        last.ifPresent(interest -> interests.whenSettled(interest, watcher));
-        return last.isEmpty();
+    private boolean areSettledOrWatch(List<Interest> awaited, Watcher watcher) {
+        for (int i = awaited.size() - 1; i >= 0; i--) {
+            if (!interests.isSettled(awaited.get(i))) {
+                interests.whenSettled(awaited.get(i), watcher);
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
@@ -190,8 +195,11 @@ public final class Subscriptions {
      * {@code wake} is called later, as in {@link #areSettledOrWatch}.
      */
     public boolean areAreasKnownOrWatch(String client, Consumer<String> wake) {
-        return areSettledOrWatch(
-                table.ofClient(client).stream().flatMap(this::missingAreas), new Watcher(client, wake));
+        List<Interest> awaited = new ArrayList<>();
+        for (Subscription subscription : table.ofClient(client)) {
+            awaited.addAll(missingAreas(subscription));
+        }
+        return areSettledOrWatch(awaited, new Watcher(client, wake));
     }
 
     /**
@@ -199,13 +207,17 @@ public final class Subscriptions {
      * geofence and moving stage. True if the subscription has neither.
      */
     public boolean isAreaKnown(Subscription subscription) {
-        return missingAreas(subscription).allMatch(interests::isSettled);
+        return missingAreas(subscription).stream().allMatch(interests::isSettled);
     }
 
-    private Stream<Interest> missingAreas(Subscription subscription) {
-        return subscription.constraint().resolvedAreas().keySet().stream()
-                .filter(id -> table.resolvedArea(id) == null)
-                .map(interests::toResolve);
+    private List<Interest> missingAreas(Subscription subscription) {
+        List<Interest> missing = new ArrayList<>(0);
+        for (NeighborhoodId id : subscription.constraint().resolvedAreas().keySet()) {
+            if (table.resolvedArea(id) == null) {
+                missing.add(interests.toResolve(id));
+            }
+        }
+        return missing;
     }
 
     /** Describes why the interest of a subscription is not active yet. Returns "nothing" if it is active. */

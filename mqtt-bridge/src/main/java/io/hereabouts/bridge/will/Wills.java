@@ -221,10 +221,13 @@ public final class Wills {
 
     /** Returns the wills to store with the client's session. */
     public List<ClientWill> of(String client) {
-        return byClient.getOrDefault(client, List.of()).stream()
-                .filter(entry -> entry.state != State.SUPERSEDED)
-                .map(entry -> entry.will)
-                .toList();
+        List<ClientWill> stored = new ArrayList<>(0);
+        for (Entry entry : byClient.getOrDefault(client, List.of())) {
+            if (entry.state != State.SUPERSEDED) {
+                stored.add(entry.will);
+            }
+        }
+        return stored;
     }
 
     /** Returns whether the client has a due will that Kafka has not acknowledged yet. */
@@ -233,9 +236,12 @@ public final class Wills {
     }
 
     private List<Entry> find(String client, State... states) {
-        return byClient.getOrDefault(client, List.of()).stream()
-                .filter(entry -> Arrays.asList(states).contains(entry.state))
-                .toList();
+        List<Entry> all = byClient.get(client);
+        return all == null
+                ? List.of()
+                : all.stream()
+                        .filter(entry -> Arrays.asList(states).contains(entry.state))
+                        .toList();
     }
 
     private Entry add(String client, Owner owner, ClientWill will) {

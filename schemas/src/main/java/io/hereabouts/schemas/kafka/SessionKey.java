@@ -47,11 +47,13 @@ public record SessionKey(String client, String claim, String part) {
      * @throws UndecodableException if the key does not have three parts
      */
     public static SessionKey parse(byte[] key) throws UndecodableException {
-        String[] parts = new String(key, StandardCharsets.UTF_8).split("\0", 3);
-        if (parts.length < 3) {
+        String text = new String(key, StandardCharsets.UTF_8);
+        int first = text.indexOf('\0');
+        int second = text.indexOf('\0', first + 1);
+        if (second < 0) {
             throw new UndecodableException("key is not client id, claim and part");
         }
-        return new SessionKey(parts[0], parts[1], parts[2]);
+        return new SessionKey(text.substring(0, first), text.substring(first + 1, second), text.substring(second + 1));
     }
 
     public boolean isCheckpoint() {
@@ -63,6 +65,6 @@ public record SessionKey(String client, String claim, String part) {
     }
 
     public byte[] bytes() {
-        return String.join("\0", client, claim, part).getBytes(StandardCharsets.UTF_8);
+        return (client + '\0' + claim + '\0' + part).getBytes(StandardCharsets.UTF_8);
     }
 }

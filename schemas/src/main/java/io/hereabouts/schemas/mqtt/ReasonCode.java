@@ -1,7 +1,5 @@
 package io.hereabouts.schemas.mqtt;
 
-import java.util.Arrays;
-
 /** The MQTT reason codes that Hereabouts sends, named as in MQTT 5.0 §2.4. */
 public enum ReasonCode {
     SUCCESS(0x00),
@@ -38,10 +36,12 @@ public enum ReasonCode {
 
     /** Returns the reason code with this value; {@link #UNSPECIFIED_ERROR} for a value that is not listed here. */
     public static ReasonCode of(int code) {
-        return Arrays.stream(values())
-                .filter(known -> known.code == code)
-                .findFirst()
-                .orElse(UNSPECIFIED_ERROR);
+        for (ReasonCode known : values()) {
+            if (known.code == code) {
+                return known;
+            }
+        }
+        return UNSPECIFIED_ERROR;
     }
 
     /** Returns the numeric value, 0 to 255, as it appears in a packet or a Kafka record. */

@@ -225,8 +225,12 @@ public final class StoredSessions {
      * session came first.
      */
     public List<StoredClaim> claims(String client) {
+        List<StoredClaim> records = records(client);
+        if (records.size() == 1 && !records.get(0).isOrphan()) {
+            return records;
+        }
         List<StoredClaim> valid = new ArrayList<>(2);
-        for (StoredClaim next : records(client)) {
+        for (StoredClaim next : records) {
             if (!next.isOrphan() && (valid.isEmpty() || maySucceed(valid.get(valid.size() - 1), next.claim()))) {
                 valid.add(next);
             }
@@ -282,10 +286,16 @@ public final class StoredSessions {
      *     that id.
      */
     public Optional<StoredClaim> lastWithCursor(String client, String before) {
-        return claims(client).stream()
-                .takeWhile(claim -> !claim.id().equals(before))
-                .filter(StoredClaim::hasCursor)
-                .reduce((earlier, later) -> later);
+        StoredClaim found = null;
+        for (StoredClaim claim : claims(client)) {
+            if (claim.id().equals(before)) {
+                break;
+            }
+            if (claim.hasCursor()) {
+                found = claim;
+            }
+        }
+        return Optional.ofNullable(found);
     }
 
     /**
