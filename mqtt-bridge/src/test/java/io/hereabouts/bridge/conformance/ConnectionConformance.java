@@ -31,28 +31,22 @@ abstract class ConnectionConformance {
         this.edges = edges;
     }
 
-    /** MQTT-3.1.2-22, MQTT-3.1.2-8. */
+    /**
+     * MQTT-3.1.2-22, MQTT-3.1.2-8. A busy machine could delay any PINGREQ, so {@code KeepAliveTest} shows on a frozen
+     * clock that a client which pings in time stays connected.
+     */
     @Test
-    void shouldEndOnlySilentConnectionsAfterOneAndAHalfTimesTheKeepAlive() throws IOException {
-        try (RawMqtt watcher = edges.subscribed("silent");
-                RawMqtt pinging = edges.connected("CONNECT { 'MQTT' 05 02 0002 {} '' }")) {
-            // The silent clients take 3 s in all, which is as long as the pinging client could have stayed silent.
+    void shouldEndSilentConnectionsAfterOneAndAHalfTimesTheKeepAlive() throws IOException {
+        try (RawMqtt watcher = edges.subscribed("silent")) {
             long start = System.nanoTime();
-            Duration tolerated;
-            try (RawMqtt silent = edges.connected("CONNECT { 'MQTT' 05 06 0001 {} '' {} 'silent' 'five' }")) {
-                exchange(pinging, "PINGREQ {}", "PINGRESP");
-                expect(silent, "DISCONNECT 8D", CLOSED);
-                tolerated = Duration.ofNanos(System.nanoTime() - start);
+            try (RawMqtt five = edges.connected("CONNECT { 'MQTT' 05 06 0001 {} '' {} 'silent' 'five' }");
+                    RawMqtt three = edges.connected("CONNECT { 'MQTT' 04 06 0001 '' 'silent' 'three' }")) {
+                expect(five, "DISCONNECT 8D", CLOSED);
+                assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(1_490));
+                expect(three, CLOSED);
             }
-            exchange(pinging, "PINGREQ {}", "PINGRESP");
-            try (RawMqtt silent = edges.connected("CONNECT { 'MQTT' 04 06 0001 '' 'silent' 'three' }")) {
-                exchange(pinging, "PINGREQ {}", "PINGRESP");
-                expect(silent, CLOSED);
-            }
-            exchange(pinging, "PINGREQ {}", "PINGRESP");
             assertThat(new String[] {watcher.answer(), watcher.answer()})
                     .containsExactlyInAnyOrder("PUBLISH silent five", "PUBLISH silent three");
-            assertThat(tolerated).isGreaterThan(Duration.ofMillis(1_490));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.listener;
 
+import static io.hereabouts.bridge.listener.ClientBytes.PINGREQ;
 import static io.hereabouts.bridge.listener.ClientBytes.connect;
 import static io.hereabouts.bridge.listener.ClientBytes.publish;
 import static io.hereabouts.bridge.listener.ClientBytes.repeat;
@@ -33,6 +34,14 @@ class KeepAliveTest {
         assertThat(writtenWithin(1)).containsExactly("DISCONNECT KEEP_ALIVE_TIMEOUT");
         assertThat(client.events()).containsExactly("closed");
         assertThat(edge.refusals).containsExactly("keep_alive");
+    }
+
+    @Test
+    void shouldKeepAClientThatPingsInTime() {
+        for (int ping = 0; ping < 3; ping++) {
+            assertThat(writtenWithin(89)).isEmpty();
+            assertThat(client.send(PINGREQ).written()).containsExactly("PINGRESP");
+        }
     }
 
     @Test
