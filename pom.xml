@@ -75,7 +75,6 @@
     <test.jvm.tuning>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:MetaspaceSize=256m
       -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.tuning>
-    <it.jvm.tuning>${test.jvm.tuning}</it.jvm.tuning>
   </properties>
 
   <dependencyManagement>
@@ -324,7 +323,7 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${it.forks}</forkCount>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${it.jvm.tuning} ${test.jvm.args}</argLine>
+            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*IT.java</include>
             </includes>
@@ -651,7 +650,6 @@
       <properties>
         <it.excluded.tags>docker,helm,release</it.excluded.tags>
         <test.jvm.tuning>-XX:MarkSweepDeadRatio=0</test.jvm.tuning>
-        <it.jvm.tuning/>
         <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
           -Dhereabouts.failover.long=true -Dhereabouts.expansion.partitions=3,12,64

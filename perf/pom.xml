@@ -14,8 +14,8 @@
   <properties>
     <!-- One chaos test or benchmark keeps two cores busy. Two at once take much longer than one after the other. -->
     <it.forks>1</it.forks>
-    <!-- The benchmarks call System.gc() before they measure the heap, so that call must not be disabled. -->
-    <it.jvm.tuning/>
+    <!-- The measured processes inherit the garbage collector of the test's JVM, so the tests keep the default one. -->
+    <test.jvm.tuning>-XX:MarkSweepDeadRatio=0</test.jvm.tuning>
   </properties>
 
   <dependencies>
