@@ -1,7 +1,5 @@
 package io.hereabouts.tracker;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
@@ -26,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads and writes the state of entities in the Kafka Streams state store of one task. It encodes the states, caches
  * the recently written ones, counts the entities for the {@link EntityQuota}, and carries out {@link ForgetRequest}s.
- * Confined to the task's stream thread.
+ * The owner must call {@link #flush} before each commit. Confined to the task's stream thread.
  */
 final class EntityStore implements AutoCloseable {
 
@@ -39,7 +37,6 @@ final class EntityStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EntityStore.class);
     private static final int PAGE_ENTITIES = 500;
     private static final int PAGE_BYTES = 4 << 20;
-    private static final int DECODED_OVERHEAD_BYTES = 600;
 
     /**
      * The pages of forgotten entities that may be deleted to admit new entities, between two calls of
@@ -50,26 +47,14 @@ final class EntityStore implements AutoCloseable {
     /** The lower bound of all entity ids, which excludes the keys of {@link ForgetRequest}s. */
     private static final String FIRST_ID = " ";
 
-    /**
-     * A cached entity state.
-     *
-     * @param weight the estimated heap that the state uses, in bytes
-     */
-    private record Decoded(TrackedEntity state, int weight) {}
-
     private final KeyValueStore<String, byte[]> store;
+    private final EntityCache cache;
     private final EntityQuota quota;
     private final Consumer<String> onDelete;
     private final Map<String, Long> entitiesByOwner = new HashMap<>();
 
     /** The incomplete requests to forget entities, each with the id at which it continues. */
     private final Map<ForgetRequest, String> forgetting = new LinkedHashMap<>();
-
-    /**
-     * A cache of the most recently written entities. Without it, reading and decoding the stored state would take a
-     * quarter of the time for processing a publication with a location.
-     */
-    private final Cache<String, Decoded> recent;
 
     private int earlyPages;
 
@@ -80,12 +65,8 @@ final class EntityStore implements AutoCloseable {
      * @param onDelete is called with the id of each entity that is deleted, for whichever reason
      */
     EntityStore(KeyValueStore<String, byte[]> store, EntityQuota quota, long cacheBytes, Consumer<String> onDelete) {
-        this.recent = CacheBuilder.newBuilder()
-                .concurrencyLevel(1)
-                .maximumWeight(cacheBytes)
-                .weigher((String entity, Decoded decoded) -> decoded.weight)
-                .build();
         this.store = store;
+        this.cache = new EntityCache(cacheBytes, store::put);
         this.quota = quota;
         this.onDelete = onDelete;
         quota.addTasks(1);
@@ -104,9 +85,9 @@ final class EntityStore implements AutoCloseable {
     /** Returns the state of an entity; null if there is none. The caller must not change the result. */
     @Nullable
     TrackedEntity get(String entity) {
-        Decoded cached = recent.getIfPresent(entity);
+        TrackedEntity cached = cache.get(entity);
         if (cached != null) {
-            return unlessForgotten(entity, cached.state);
+            return unlessForgotten(entity, cached);
         }
         byte[] bytes = store.get(entity);
         return bytes == null ? null : decode(entity, bytes);
@@ -160,16 +141,20 @@ final class EntityStore implements AutoCloseable {
         if (bytes.length + repeated > MAX_RECORD_BYTES) {
             return false;
         }
-        store.put(entity, bytes);
-        recent.put(entity, new Decoded(state, DECODED_OVERHEAD_BYTES + 2 * bytes.length));
+        cache.put(entity, state, bytes);
         if (isNew) {
             count(state.getOwner(), entity, 1);
         }
         return true;
     }
 
+    /** Writes the cached changes to the state store, and thereby to its changelog. */
+    void flush() {
+        cache.flush();
+    }
+
     void delete(String entity) {
-        recent.invalidate(entity);
+        cache.evict(entity);
         byte[] deleted = store.delete(entity);
         if (deleted != null) {
             count(ownerOf(deleted), entity, -1);
@@ -239,6 +224,7 @@ final class EntityStore implements AutoCloseable {
     }
 
     private @Nullable String scan(String from, String prefix, BiConsumer<String, TrackedEntity> visitor) {
+        cache.flush();
         // The page is read first, because an open iterator can return outdated values after the store has changed.
         List<KeyValue<String, byte[]>> page = new ArrayList<>();
         String next = null;

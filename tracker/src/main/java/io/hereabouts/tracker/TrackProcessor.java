@@ -48,6 +48,12 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     /** The minimum time between two records about the same entity in the Kafka topic {@code state}. */
     private static final long WRITE_INTERVAL_MILLIS = 1_000;
 
+    /** The time for which a transaction stays open after its first event. */
+    private static final Duration EVENT_COMMIT_DELAY = Duration.ofMillis(25);
+
+    /** The time for which a transaction without events stays open after its first change. */
+    private static final Duration STATE_COMMIT_DELAY = Duration.ofMillis(250);
+
     private static final Duration PUNCTUATION_INTERVAL = Duration.ofSeconds(1);
 
     /**
@@ -62,8 +68,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
      */
     private static final int SWEEPS_PER_RETENTION = 100;
 
-    /** The heap for caching decoded entities, for all partitions together. It is enough for about 75,000 vehicles. */
-    private static final long CACHE_BYTES = 64L << 20;
+    /** The heap for caching entities, for all partitions together. It is enough for about 75,000 vehicles. */
+    private static final long CACHE_BYTES = 96L << 20;
 
     /**
      * The reason in the dead letter for a fix that takes too much work to test, or that would make the entity's state
@@ -81,9 +87,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private final TimerClock clock;
     private final EntityQuota quota;
     private final TrackerMetrics metrics;
-    private final ThreadLocal<EarlyCommits> commitsOfThread;
+    private final ThreadLocal<Commits> commitsOfThread;
 
-    private EarlyCommits commits;
+    private Commits commits;
     private EntityStore store;
     private TimerQueue timers;
 
@@ -107,7 +113,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             TimerClock clock,
             EntityQuota quota,
             TrackerMetrics metrics,
-            ThreadLocal<EarlyCommits> commitsOfThread) {
+            ThreadLocal<Commits> commitsOfThread) {
         this.partitions = partitions;
         this.config = config;
         this.retentionMillis = config.retention().toMillis();
@@ -124,6 +130,11 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         commits = commitsOfThread.get();
         store = new EntityStore(
                 context.getStateStore(TrackerTopology.STORE), quota, CACHE_BYTES / partitions, this::onDelete);
+        commits.add(context, store::flush);
+        context.<CommitHook>getStateStore(CommitHook.NAME).beforeEachCommit(() -> {
+            store.flush();
+            commits.prepare();
+        });
         timers = new TimerQueue();
         unwritten = new HashMap<>();
         sweepPosition = null;
@@ -360,7 +371,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     }
 
     private void forward(String sink, String entity, byte @Nullable [] value, Headers headers) {
-        commits.schedule(context());
+        commits.scheduleWithin(
+                context(), sink.equals(TrackerTopology.EVENTS) ? EVENT_COMMIT_DELAY : STATE_COMMIT_DELAY);
         byte[] key = entity.getBytes(StandardCharsets.UTF_8);
         context().forward(new Record<>(key, value, context().currentSystemTimeMs(), headers), sink);
     }
@@ -381,7 +393,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     @Override
     public void close() {
-        commits.cancel(context());
+        commits.remove(context());
         store.close();
     }
 }

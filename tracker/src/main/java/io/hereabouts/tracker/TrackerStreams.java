@@ -41,7 +41,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
         this.topics = topics;
         this.clock = clock;
         this.quota = new EntityQuota(config.maxEntities(), topics.partitions());
-        ThreadLocal<EarlyCommits> commits = ThreadLocal.withInitial(EarlyCommits::new);
+        ThreadLocal<Commits> commits = ThreadLocal.withInitial(Commits::new);
         try {
             this.streams = new KafkaStreams(
                     TrackerTopology.build(

@@ -39,12 +39,12 @@ final class TrackerTopology {
         ByteArraySerializer out = new ByteArraySerializer();
         var store = Stores.keyValueStoreBuilder(
                         Stores.persistentKeyValueStore(STORE), Serdes.String(), Serdes.ByteArray())
-                .withLoggingEnabled(topics.trackerChangelog().settings())
-                .withCachingEnabled();
+                .withLoggingEnabled(topics.trackerChangelog().settings());
         return new Topology()
                 .addSource(AutoOffsetReset.earliest(), PUBLICATIONS, APPEND_TIME, in, in, topics.publications())
                 .addProcessor(TRACK, processor, PUBLICATIONS)
                 .addStateStore(store, TRACK)
+                .addStateStore(CommitHook.builder(), TRACK)
                 .addSink(EVENTS, topics.events(), out, out, TRACK)
                 .addSink(STATE, topics.state(), out, out, TRACK)
                 .addSink(DEAD_LETTERS, topics.deadLetters(), out, out, TRACK);
@@ -68,8 +68,7 @@ final class TrackerTopology {
         s.put(StreamsConfig.PROBING_REBALANCE_INTERVAL_MS_CONFIG, 60_000);
         s.put(StreamsConfig.STATE_DIR_CONFIG, config.stateDirectory().toString());
         s.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, SharedRocksDbMemory.class);
-        s.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 32L << 20);
-        s.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, EarlyCommits.REGULAR_INTERVAL.toMillis());
+        s.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, Commits.REGULAR_INTERVAL.toMillis());
         // Polls are short because a commit cannot begin until the current poll has returned.
         s.put(StreamsConfig.POLL_MS_CONFIG, 25);
         // A task has only one input, so it never has to wait for another.
@@ -81,6 +80,9 @@ final class TrackerTopology {
         // Before a task is restored, the consumer requests the changelog's offsets, and these requests wait behind a
         // fetch.
         s.put(StreamsConfig.restoreConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), 100);
+
+        // Nobody can read a record before its commit, and the commit sends all records that are still waiting.
+        s.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), Commits.REGULAR_INTERVAL.toMillis());
         // Retries are quick because Kafka rejects the first write of a transaction until it has completed the previous
         // transaction.
         s.put(StreamsConfig.producerPrefix(ProducerConfig.RETRY_BACKOFF_MS_CONFIG), 10);

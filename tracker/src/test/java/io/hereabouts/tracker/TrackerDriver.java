@@ -96,7 +96,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
                                         this,
                                         quota,
                                         counters,
-                                        ThreadLocal.withInitial(EarlyCommits::new)))),
+                                        ThreadLocal.withInitial(Commits::new)))),
                 settings,
                 Instant.ofEpochMilli(now));
     }

@@ -1,0 +1,105 @@
+package io.hereabouts.tracker;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.streams.processor.Cancellable;
+import org.apache.kafka.streams.processor.PunctuationType;
+import org.apache.kafka.streams.processor.api.ProcessingContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the transaction of a stream thread commits, and flushes the caches of the thread's tasks before it does.
+ *
+ * <p>A commit costs as much CPU time as hundreds of publications, but nobody sees a record until its transaction has
+ * committed. Kafka Streams commits after {@link #REGULAR_INTERVAL}, and a task that has written something can ask for
+ * an earlier commit.
+ *
+ * <p>A stream thread processes nothing while it commits, and a commit can take seconds if Kafka or the machine is
+ * overloaded. With only a moment between such commits, the tracker would nearly stall. There are therefore no early
+ * commits during a backlog.
+ *
+ * <p>One transaction covers all tasks of a stream thread, so these tasks share one instance. Confined to that thread.
+ */
+final class Commits {
+
+    /** The time from the end of one regular commit of Kafka Streams to the next one. */
+    static final Duration REGULAR_INTERVAL = Duration.ofSeconds(1);
+
+    /**
+     * A record belongs to a backlog if it has waited in Kafka for longer than this. The backlog has ended after the
+     * same time without such a record, because a shorter gap can be a slow fetch.
+     */
+    private static final long BACKLOG_MILLIS = 1_000;
+
+    /**
+     * The punctuation that will request the next commit, and the task in which it is scheduled.
+     *
+     * @param due in milliseconds since 1970-01-01T00:00Z
+     */
+    private record Pending(ProcessingContext task, Cancellable punctuation, long due) {}
+
+    private final Map<ProcessingContext, Runnable> flushes = new HashMap<>();
+    private @Nullable Pending pending;
+    private long backlogUntil;
+
+    /**
+     * Adds a task that has started.
+     *
+     * @param flush writes the changes that the task has cached to its state store
+     */
+    void add(ProcessingContext task, Runnable flush) {
+        flushes.put(task, flush);
+    }
+
+    /** Removes a task that is closing, and cancels the commit that is scheduled in it, if any. */
+    void remove(ProcessingContext task) {
+        flushes.remove(task);
+        if (pending != null && pending.task().equals(task)) {
+            cancel();
+        }
+    }
+
+    /**
+     * Notes whether a record that a task has read belongs to a backlog.
+     *
+     * @param appendedAt when Kafka stored the record, in milliseconds since 1970-01-01T00:00Z
+     */
+    void recordRead(ProcessingContext task, long appendedAt) {
+        long now = task.currentSystemTimeMs();
+        if (now - appendedAt > BACKLOG_MILLIS) {
+            backlogUntil = now + BACKLOG_MILLIS;
+        }
+    }
+
+    /** Schedules a commit in this task, unless a commit is already scheduled within the delay in any task. */
+    void scheduleWithin(ProcessingContext task, Duration delay) {
+        long due = task.currentSystemTimeMs() + delay.toMillis();
+        if (pending == null || due < pending.due()) {
+            cancel();
+            Cancellable punctuation = task.schedule(delay, PunctuationType.WALL_CLOCK_TIME, now -> {
+                if (now >= backlogUntil) {
+                    task.commit();
+                }
+            });
+            pending = new Pending(task, punctuation, due);
+        }
+    }
+
+    /**
+     * Flushes the caches of all tasks, because one of them is about to commit. Kafka Streams prepares one task after
+     * the other, and waits each time until Kafka has stored the task's records. If each task flushed only its own
+     * cache, a commit would thus take a request and an update of the transaction's log for every partition.
+     */
+    void prepare() {
+        cancel();
+        flushes.values().forEach(Runnable::run);
+    }
+
+    private void cancel() {
+        if (pending != null) {
+            pending.punctuation().cancel();
+            pending = null;
+        }
+    }
+}
