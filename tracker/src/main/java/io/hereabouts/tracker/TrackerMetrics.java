@@ -65,7 +65,11 @@ final class TrackerMetrics {
     }
 
     void publication(Outcome outcome) {
-        Objects.requireNonNull(publications.get(outcome)).increment();
+        publications(outcome, 1);
+    }
+
+    void publications(Outcome outcome, int count) {
+        Objects.requireNonNull(publications.get(outcome)).increment(count);
     }
 
     void event(TrackerEvent event) {

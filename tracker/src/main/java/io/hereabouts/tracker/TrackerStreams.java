@@ -48,7 +48,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
                             topics,
                             () -> new TrackProcessor(
                                     config, topics.partitions(), rules, clock, quota, metrics, commits)),
-                    TrackerTopology.settings(config, topics));
+                    TrackerTopology.settings(config, topics, metrics));
         } catch (RuntimeException e) {
             clock.close();
             throw e;
