@@ -151,7 +151,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     }
 
     private Outcome track(Record<byte[], byte[]> record) {
-        if (record.key() == null || record.value() == null) {
+        if (record.key() == null || record.key().length == 0 || record.value() == null) {
             return deadLetter(record, DeadLetters.UNDECODABLE, "the record has no key or no value");
         }
         if (Keys.isForgetPrefix(record.key())) {

@@ -214,6 +214,7 @@ class LatestStateTest {
     @Test
     void shouldWriteADeadLetterForEachBadRecordAndGoOn() throws Exception {
         tracker.write(null, new byte[] {1});
+        tracker.write("", new byte[] {1});
         tracker.write("van/1", null);
         tracker.write("van/1", new byte[] {0, 1, 2});
         tracker.publish("van/1", tracker.fix(200, 1));
@@ -221,7 +222,7 @@ class LatestStateTest {
         tracker.publish("v".repeat(257), tracker.fix(1, 1));
         tracker.publish("van/7", tracker.fix(1, 1));
 
-        assertThat(tracker.deadLetterReasons()).hasSize(6).containsOnly("undecodable");
+        assertThat(tracker.deadLetterReasons()).hasSize(7).containsOnly("undecodable");
         assertThat(tracker.states()).containsOnlyKeys("van/7");
     }
 
