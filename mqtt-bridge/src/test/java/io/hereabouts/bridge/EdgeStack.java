@@ -36,6 +36,7 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
@@ -204,8 +205,19 @@ public final class EdgeStack implements AutoCloseable {
 
     /** Writes a record directly to a Kafka topic and waits for the acknowledgement. A null value deletes the key. */
     void write(String topic, int partition, byte[] key, byte @Nullable [] value) {
-        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {
-            producer.send(new ProducerRecord<>(topic, partition, key, value)).get();
+        writeTogether(List.of(new ProducerRecord<>(topic, partition, key, value)));
+    }
+
+    /** Writes small records of one partition in one batch, so that a reader gets all of them or none. */
+    void writeTogether(List<ProducerRecord<byte[], byte[]>> records) {
+        Map<String, Object> settings = kafka.producer("test");
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 60_000);
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings)) {
+            var results = records.stream().map(producer::send).toList();
+            producer.flush();
+            for (var result : results) {
+                result.get();
+            }
         } catch (InterruptedException | ExecutionException e) {
             throw new IllegalStateException(e);
         }

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
@@ -147,10 +148,11 @@ class RoamingIT {
                 new ReceivedPublish(1, "written", false, "x", now),
                 new ReceivedPublish(2, "unwritten", false, "x", now));
         StoredQueue queue = StoredOutbox.emptyAt(EdgeId.of("crashed"), 0);
-        storeSession(SessionKey.CLAIM, Framing.encode(new SessionClaim("crashed", null, false, null)));
-        storeSession(
-                SessionKey.CURSOR,
-                Framing.encode(new SessionCursor(HOUR, null, "", true, received, null, queue, null)));
+        // The running edges adopt the session at once, so they must not see the claim without its cursor.
+        stack.writeTogether(List.of(
+                sessionRecord(SessionKey.CLAIM, new SessionClaim("crashed", null, false, null)),
+                sessionRecord(
+                        SessionKey.CURSOR, new SessionCursor(HOUR, null, "", true, received, null, queue, null))));
 
         try (RawMqtt back = RawMqtt.withSession(west.port(), "in doubt")) {
             assertThat(back.publishAgain(2, 1, "doubt/1", "x", "first")).isZero();
@@ -167,8 +169,9 @@ class RoamingIT {
         await().untilAsserted(() -> assertThat(later.payloads()).containsExactly("first"));
     }
 
-    private void storeSession(String part, byte[] value) {
-        stack.write(stack.topics.sessions(), 0, new SessionKey("in doubt", "run.1", part).bytes(), value);
+    private ProducerRecord<byte[], byte[]> sessionRecord(String part, SpecificRecord value) {
+        byte[] key = new SessionKey("in doubt", "run.1", part).bytes();
+        return new ProducerRecord<>(stack.topics.sessions(), 0, key, Framing.encode(value));
     }
 
     @Test
