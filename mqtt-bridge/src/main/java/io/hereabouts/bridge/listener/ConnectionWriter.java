@@ -1,15 +1,9 @@
 package io.hereabouts.bridge.listener;
 
 import static io.netty.handler.codec.mqtt.MqttProperties.ASSIGNED_CLIENT_IDENTIFIER;
-import static io.netty.handler.codec.mqtt.MqttProperties.CONTENT_TYPE;
-import static io.netty.handler.codec.mqtt.MqttProperties.CORRELATION_DATA;
 import static io.netty.handler.codec.mqtt.MqttProperties.MAXIMUM_PACKET_SIZE;
-import static io.netty.handler.codec.mqtt.MqttProperties.PAYLOAD_FORMAT_INDICATOR;
-import static io.netty.handler.codec.mqtt.MqttProperties.PUBLICATION_EXPIRY_INTERVAL;
 import static io.netty.handler.codec.mqtt.MqttProperties.REASON_STRING;
 import static io.netty.handler.codec.mqtt.MqttProperties.RECEIVE_MAXIMUM;
-import static io.netty.handler.codec.mqtt.MqttProperties.RESPONSE_TOPIC;
-import static io.netty.handler.codec.mqtt.MqttProperties.SUBSCRIPTION_IDENTIFIER;
 import static io.netty.handler.codec.mqtt.MqttProperties.TOPIC_ALIAS_MAXIMUM;
 
 import io.hereabouts.bridge.config.EdgeConfig;
@@ -18,13 +12,13 @@ import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.bridge.packet.SubscribePacket;
 import io.hereabouts.bridge.packet.UnsubscribePacket;
 import io.hereabouts.model.entity.Utf16;
-import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttConnAckVariableHeader;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
@@ -33,12 +27,9 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageIdAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttProperties.BinaryProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
-import io.netty.handler.codec.mqtt.MqttPublishMessage;
-import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
@@ -83,12 +74,18 @@ final class ConnectionWriter {
 
     private static final int CONNACK_HEADER = 0x20;
 
+    /** The size at which a batch is passed to the channel, so that its buffer is not copied again and again to grow. */
+    private static final int BATCH_BYTES = 15 << 10;
+
     private final Channel channel;
     private boolean isMqtt5;
     private long maxPacketBytes = Long.MAX_VALUE;
     private boolean wantsProblemInformation = true;
     private boolean isClosing;
     private long unreadBytes;
+
+    /** The latest packets, which have not been passed to the channel yet. */
+    private @Nullable PacketBatch batch;
 
     ConnectionWriter(Channel channel) {
         this.channel = channel;
@@ -217,6 +214,7 @@ final class ConnectionWriter {
     }
 
     private void closeAfter(Object packet) {
+        writeBatch(channel.voidPromise());
         if (isOpen()) {
             isClosing = true;
             Future<?> timeout = channel.eventLoop().schedule(this::close, CLOSE_SECONDS, TimeUnit.SECONDS);
@@ -237,6 +235,11 @@ final class ConnectionWriter {
 
     /** Writes a PUBACK, PUBREC or PUBCOMP. For an MQTT 3 client, Netty's encoder omits the reason. */
     void acknowledge(MqttMessageType type, int packetId, ReasonCode code, String reason) {
+        if (code == ReasonCode.SUCCESS) {
+            countIfUnread("");
+            batch().addAcknowledgement(type, packetId);
+            return;
+        }
         MqttProperties properties = explainIfWanted(3, reason, Map.of());
         answer(
                 new MqttMessage(
@@ -276,10 +279,14 @@ final class ConnectionWriter {
     }
 
     private void answer(MqttMessage packet, String reason) {
+        countIfUnread(reason);
+        write(packet);
+    }
+
+    private void countIfUnread(String reason) {
         if (!channel.isWritable()) {
             unreadBytes += ENTRY_BYTES + reason.length();
         }
-        write(packet);
     }
 
     /**
@@ -289,65 +296,46 @@ final class ConnectionWriter {
      * @param written runs when the packet is written to the socket, or has failed to be; may be null
      */
     void deliver(Outbound packet, long now, @Nullable Runnable written) {
-        MqttMessage message = packet instanceof Outbound.Publish publish
-                ? publish(publish, now)
-                : new MqttMessage(
-                        new MqttFixedHeader(MqttMessageType.PUBREL, false, MqttQoS.AT_LEAST_ONCE, false, 0),
-                        new MqttPubReplyMessageVariableHeader(
-                                packet.packetId(), (byte) 0, MqttProperties.NO_PROPERTIES));
-        if (written == null) {
-            write(message);
-        } else if (isOpen()) {
-            channel.write(message)
+        if (packet instanceof Outbound.Publish publish) {
+            batch().addPublish(publish, now);
+        } else {
+            batch().addAcknowledgement(MqttMessageType.PUBREL, packet.packetId());
+        }
+        if (written != null) {
+            writeBatch(channel.newPromise()
                     .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE)
-                    .addListener(done -> written.run());
+                    .addListener(done -> written.run()));
         }
     }
 
-    private MqttMessage publish(Outbound.Publish packet, long now) {
-        Publication publication = packet.message().publication();
-        MqttQoS qos = MqttQoS.valueOf(packet.recipient().qos());
-        return new MqttPublishMessage(
-                new MqttFixedHeader(MqttMessageType.PUBLISH, packet.duplicate(), qos, packet.retain(), 0),
-                new MqttPublishVariableHeader(
-                        publication.getTopic(),
-                        packet.packetId(),
-                        isMqtt5 ? properties(packet, now) : MqttProperties.NO_PROPERTIES),
-                Unpooled.wrappedBuffer(publication.getPayload()));
+    /** Returns a batch that has space for another packet. */
+    private PacketBatch batch() {
+        if (batch != null && batch.bytes().readableBytes() >= BATCH_BYTES) {
+            writeBatch(channel.voidPromise());
+        }
+        if (batch == null) {
+            batch = new PacketBatch(isMqtt5);
+        }
+        return batch;
     }
 
-    private static MqttProperties properties(Outbound.Publish packet, long now) {
-        Publication publication = packet.message().publication();
-        var properties = new MqttProperties();
-        if (publication.getPayloadFormatIndicator() != null) {
-            properties.add(new IntegerProperty(PAYLOAD_FORMAT_INDICATOR, publication.getPayloadFormatIndicator()));
+    private void writeBatch(ChannelPromise promise) {
+        PacketBatch complete = batch;
+        batch = null;
+        if (complete != null && isOpen()) {
+            var unused = channel.write(complete.bytes(), promise);
         }
-        packet.expiryInterval(now)
-                .ifPresent(seconds -> properties.add(new IntegerProperty(PUBLICATION_EXPIRY_INTERVAL, (int) seconds)));
-        if (publication.getContentType() != null) {
-            properties.add(new StringProperty(CONTENT_TYPE, publication.getContentType()));
-        }
-        if (publication.getResponseTopic() != null) {
-            properties.add(new StringProperty(RESPONSE_TOPIC, publication.getResponseTopic()));
-        }
-        if (publication.getCorrelationData() != null) {
-            byte[] data = ByteBufUtil.getBytes(Unpooled.wrappedBuffer(publication.getCorrelationData()));
-            properties.add(new BinaryProperty(CORRELATION_DATA, data));
-        }
-        for (int identifier : packet.recipient().subscriptionIdentifiers()) {
-            properties.add(new IntegerProperty(SUBSCRIPTION_IDENTIFIER, identifier));
-        }
-        packet.forEachUserProperty((name, value) -> properties.add(new MqttProperties.UserProperty(name, value)));
-        return properties;
     }
 
     private void write(MqttMessage packet) {
+        writeBatch(channel.voidPromise());
         if (isOpen()) {
             var unused = channel.write(packet, channel.voidPromise());
         }
     }
 
     void flush() {
+        writeBatch(channel.voidPromise());
         channel.flush();
     }
 

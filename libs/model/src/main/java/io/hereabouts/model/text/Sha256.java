@@ -5,8 +5,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Computes SHA-256 hashes without the checked exception of {@link MessageDigest}. Stateless. */
+/** Computes SHA-256 hashes without the checked exception of {@link MessageDigest}. Thread-safe. */
 public final class Sha256 {
+
+    private static final ThreadLocal<MessageDigest> DIGEST = ThreadLocal.withInitial(Sha256::newDigest);
 
     private Sha256() {}
 
@@ -21,11 +23,11 @@ public final class Sha256 {
 
     /** Returns the SHA-256 of the text in UTF-8, as 64 lowercase hex digits. */
     public static String hex(String text) {
-        return HexFormat.of().formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of().formatHex(DIGEST.get().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the first 128 bits of the SHA-256 of the text in UTF-8, as 32 lowercase hex digits. */
     public static String shortHex(String text) {
-        return HexFormat.of().formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)), 0, 16);
+        return HexFormat.of().formatHex(DIGEST.get().digest(text.getBytes(StandardCharsets.UTF_8)), 0, 16);
     }
 }
