@@ -13,11 +13,9 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.streams.KafkaClientSupplier;
 
 /**
@@ -78,7 +76,7 @@ final class PausingClientSupplier implements KafkaClientSupplier {
 
     @Override
     public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
-        return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+        return FlushWhenIdle.newProducer(config);
     }
 
     private static Consumer<byte[], byte[]> consumer(Map<String, Object> config) {
@@ -98,6 +96,11 @@ final class PausingClientSupplier implements KafkaClientSupplier {
         @Override
         public void subscribe(Collection<String> topics, ConsumerRebalanceListener streams) {
             super.subscribe(topics, new ReadAhead(topic, loads, streams));
+        }
+
+        @Override
+        public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
+            return FlushWhenIdle.poll(super::poll, timeout);
         }
     }
 

@@ -49,8 +49,7 @@ public final class StreamsSettings {
         consumer(s, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 256 << 10);
         consumer(s, ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
 
-        // Kafka Streams' default of 100 ms would be most of a delivery's latency.
-        producer(s, ProducerConfig.LINGER_MS_CONFIG, 0);
+        producer(s, ProducerConfig.LINGER_MS_CONFIG, FlushWhenIdle.LINGER_MILLIS);
         producer(s, ProducerConfig.BATCH_SIZE_CONFIG, 131_072);
         producer(s, ProducerConfig.ACKS_CONFIG, "all");
         // Without idempotence, a retry after a leader change can reorder deliveries, and edges would drop the overtaken

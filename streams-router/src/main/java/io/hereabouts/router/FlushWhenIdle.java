@@ -1,0 +1,56 @@
+package io.hereabouts.router;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * Lets the size of a router's produce requests follow its load. The producer of a stream thread lingers for as long as
+ * the thread has records to route, and is flushed when the thread would wait for more.
+ *
+ * <p>No fixed {@code linger.ms} can do this. With 0, the first delivery of each batch of publications would get a
+ * request of its own. With more, every delivery of an idle router would be delayed. Thread-safe.
+ */
+final class FlushWhenIdle {
+
+    /** The longest time that a delivery waits in a router that is never idle. */
+    static final int LINGER_MILLIS = 5;
+
+    /** The producer of the current stream thread, if it has got a record since its last flush. */
+    private static final ThreadLocal<Producer<?, ?>> UNFLUSHED = new ThreadLocal<>();
+
+    private FlushWhenIdle() {}
+
+    static Producer<byte[], byte[]> newProducer(Map<String, Object> config) {
+        return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()) {
+            @Override
+            public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+                UNFLUSHED.set(this);
+                return super.send(record, callback);
+            }
+        };
+    }
+
+    /** Polls the consumer of the current stream thread. Flushes the thread's producer before the poll would wait. */
+    static ConsumerRecords<byte[], byte[]> poll(
+            Function<Duration, ConsumerRecords<byte[], byte[]>> consumer, Duration timeout) {
+        Producer<?, ?> producer = UNFLUSHED.get();
+        if (producer == null) {
+            return consumer.apply(timeout);
+        }
+        ConsumerRecords<byte[], byte[]> ready = consumer.apply(Duration.ZERO);
+        if (ready.isEmpty()) {
+            UNFLUSHED.remove();
+            producer.flush();
+        }
+        return ready;
+    }
+}
