@@ -46,6 +46,21 @@ final class AvroCursor {
         return (int) value;
     }
 
+    /** Reads the start of a block of an array or a map, and returns its number of elements; 0 after the last block. */
+    int nextBlock() throws UndecodableException {
+        long count = nextLong();
+        if (count < 0) {
+            // In Avro, a negative count is followed by the size of the block in bytes, which is not needed here.
+            count = -count;
+            nextLong();
+        }
+        // Each element needs at least one byte. Only nulls and empty records would need less.
+        if (count < 0 || count > remaining()) {
+            throw new UndecodableException("list of " + count + " elements in " + remaining() + " bytes");
+        }
+        return (int) count;
+    }
+
     /** Reads a value of Avro's type {@code bytes}. The result shares the underlying array. */
     ByteBuffer nextBytes() throws UndecodableException {
         long length = nextLong();

@@ -54,17 +54,8 @@ public final class ClaimedLengths {
     }
 
     private void elements(Schema element, boolean named) throws UndecodableException {
-        for (long count = in.nextLong(); count != 0; count = in.nextLong()) {
-            if (count < 0) {
-                // In Avro, a negative count is followed by the size of the block in bytes, which is not needed here.
-                count = -count;
-                in.nextLong();
-            }
-            // Each element needs at least one byte. Only nulls and empty records would need less.
-            if (count < 0 || count > in.remaining()) {
-                throw new UndecodableException("list of " + count + " elements in " + in.remaining() + " bytes");
-            }
-            for (long i = 0; i < count; i++) {
+        for (int count = in.nextBlock(); count > 0; count = in.nextBlock()) {
+            for (int i = 0; i < count; i++) {
                 if (named) {
                     in.skip(in.nextLong());
                 }

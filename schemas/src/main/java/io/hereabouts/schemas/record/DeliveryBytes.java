@@ -1,9 +1,12 @@
 package io.hereabouts.schemas.record;
 
+import io.hereabouts.schemas.avro.Delivery;
+import java.util.ArrayList;
+import java.util.List;
+
 /**
- * Encodes a {@code Delivery} around the bytes of a publication without creating the Avro record. The router does this
- * for each publication and edge, so it must be fast. The result is identical to that of {@link Framing#encode}.
- * Stateless.
+ * Encodes a {@code Delivery} around the bytes of a publication, and decodes it again. This is done for each publication
+ * and edge, so it must be fast. The results are identical to those of Avro's own writer and reader. Stateless.
  */
 public final class DeliveryBytes {
 
@@ -39,6 +42,31 @@ public final class DeliveryBytes {
         at = writeVarint(framed, at, publication.length);
         System.arraycopy(publication, 0, framed, at, publication.length);
         return framed;
+    }
+
+    /** Decodes a framed {@code Delivery} of the current schema. Its publication shares the array. */
+    static Delivery decode(byte[] framed) throws UndecodableException {
+        AvroCursor in = new AvroCursor(framed, Framing.HEADER_BYTES);
+        Delivery delivery = new Delivery(
+                in.nextInt(),
+                in.nextInt(),
+                in.nextLong(),
+                in.nextLong(),
+                handles(in),
+                in.nextBytes().slice());
+        in.requireEnd("Delivery");
+        return delivery;
+    }
+
+    private static List<Long> handles(AvroCursor in) throws UndecodableException {
+        ArrayList<Long> handles = new ArrayList<>(0);
+        for (int count = in.nextBlock(); count > 0; count = in.nextBlock()) {
+            handles.ensureCapacity(handles.size() + count);
+            for (int i = 0; i < count; i++) {
+                handles.add(in.nextLong());
+            }
+        }
+        return handles;
     }
 
     /** Returns the number of bytes that {@link #writeVarint} writes for this value. */

@@ -115,8 +115,12 @@ public final class Framing {
         }
 
         SpecificRecord decode(byte[] bytes) throws UndecodableException {
-            Schema writer = schemas.schemaOf(schemaId(bytes));
+            int id = schemaId(bytes);
+            Schema writer = schemas.schemaOf(id);
             try {
+                if (id == SchemaIds.DELIVERY) {
+                    return DeliveryBytes.decode(bytes);
+                }
                 ClaimedLengths.check(writer, bytes, HEADER_BYTES);
                 decoder = DecoderFactory.get().binaryDecoder(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, decoder);
                 return readers.computeIfAbsent(writer, w -> new SpecificDatumReader<>(w, schemas.currentOf(w)))
