@@ -15,6 +15,7 @@ import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.listener.MqttServer;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Backpressure;
+import io.hereabouts.bridge.publish.BusyBatching;
 import io.hereabouts.bridge.publish.KafkaPublicationLookup;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
@@ -122,7 +123,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 metrics,
                 producers.publications().bufferBytes(),
                 producers.kafkaDown());
-        var writer = new PublicationWriter(producers, config.topics().at(initial.published()), backpressure);
+        var batching = BusyBatching.start(lifecycle, config.clientId("batching"));
+        var writer = new PublicationWriter(producers, config.topics().at(initial.published()), backpressure, batching);
         var store = new InterestStore(lifecycle, fencing, config, loop, metrics, interestWriter, initial);
         var interests = store.interests();
         var subscriptions = new Subscriptions(interests, table);

@@ -35,6 +35,7 @@ public final class PublicationWriter implements Publishing.Sink {
     private final EdgeProducer producer;
     private final EdgeProducer qos2Producer;
     private final Backpressure backpressure;
+    private final BusyBatching batching;
 
     private volatile Target target;
 
@@ -61,11 +62,13 @@ public final class PublicationWriter implements Publishing.Sink {
     /**
      * @param topics the Kafka topics of the generation to write to until {@link #switchTo} is called
      */
-    public PublicationWriter(EdgeProducers producers, TopicCatalogue topics, Backpressure backpressure) {
+    public PublicationWriter(
+            EdgeProducers producers, TopicCatalogue topics, Backpressure backpressure, BusyBatching batching) {
         this.producer = producers.publications();
         this.qos2Producer = producers.qos2();
         this.target = new Target(topics);
         this.backpressure = backpressure;
+        this.batching = batching;
     }
 
     /** Returns the producer that writes publications of QoS 0 and 1. */
@@ -134,7 +137,7 @@ public final class PublicationWriter implements Publishing.Sink {
      */
     public CompletableFuture<Void> reroute(int qos, String key, byte[] publication, RerouteHeader header) {
         List<Header> headers = List.of(new RecordHeader(RerouteHeader.HEADER, header.bytes()));
-        return write(qos == 0 ? producer : qos2Producer, key, publication, headers, NO_CALLBACK);
+        return write(qos == 0 ? 0 : 2, key, publication, headers, NO_CALLBACK);
     }
 
     @Override
@@ -157,11 +160,12 @@ public final class PublicationWriter implements Publishing.Sink {
         if (Keys.isEntity(key)) {
             UserHeader.write(headers, user);
         }
-        return write(qos == 2 ? qos2Producer : producer, key, publication, headers, callback);
+        return write(qos, key, publication, headers, callback);
     }
 
     private CompletableFuture<Void> write(
-            EdgeProducer sender, String key, byte[] publication, Iterable<Header> headers, Callback callback) {
+            int qos, String key, byte[] publication, Iterable<Header> headers, Callback callback) {
+        EdgeProducer sender = qos == 2 ? qos2Producer : producer;
         CompletableFuture<Void> done = new CompletableFuture<>();
         byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
         Target to = begin();
@@ -169,19 +173,20 @@ public final class PublicationWriter implements Publishing.Sink {
         var record = new ProducerRecord<>(to.topic, partition, keyBytes, publication, headers);
         // Writes of QoS 2 do not count against the write buffer of the backpressure, because they never time out. One
         // unavailable partition would otherwise fill that buffer and pause all publishers.
-        if (sender.equals(producer)) {
+        if (qos < 2) {
             backpressure.addToBuffer(keyBytes.length + publication.length, done);
         }
         backpressure.addToBacklog(partition, publication.length).ifPresent(receipt -> record.headers()
                 .add(receipt.toHeader()));
-        sender.send(record, (offset, failure) -> {
+        EdgeProducer.Acknowledged acknowledged = (offset, failure) -> {
             to.ended();
             if (failure == null) {
                 callback.stored(sender, new SourcePosition(to.generation.number(), partition, offset), done);
             } else {
                 done.completeExceptionally(failure);
             }
-        });
+        };
+        batching.submit(qos, () -> sender.send(record, acknowledged));
         return done;
     }
 }

@@ -29,7 +29,7 @@ public record EdgeProducers(
      * {@link LoneRecords} are sent without waiting. Leases and interests linger too, but only until their
      * {@link CompactedTopicWriter} flushes them.
      */
-    private static final int LINGER_MILLIS = 10;
+    private static final int LINGER_MILLIS = 4;
 
     /**
      * Opens the producers, and registers them to be closed with the edge. Blocks until they have their metadata.
