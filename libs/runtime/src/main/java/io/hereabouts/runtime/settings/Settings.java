@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -121,7 +122,8 @@ public final class Settings {
 
     /**
      * Returns the connection to the Kafka cluster at {@code bootstrapServers}, with the client settings from
-     * {@code kafka.settings} and {@code kafka.settings-file}. The setting {@code kafka.bootstrap-servers} is ignored.
+     * {@code kafka.settings} and {@code kafka.settings-file}. The setting {@code kafka.bootstrap-servers} only says
+     * whether the broker is the embedded one.
      */
     public static KafkaConnection kafka(StackSettings settings, String bootstrapServers)
             throws InvalidSettingsException {
@@ -135,6 +137,11 @@ public final class Settings {
                                     + " in " + file.get() + "; set only one of them"));
                 }
             }
+        }
+        if (settings.kafka().bootstrapServers().isEmpty()) {
+            // Dozens of clients connect to the embedded broker, and each starts faster without JMX and telemetry.
+            all.putIfAbsent(CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG, "");
+            all.putIfAbsent(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, "false");
         }
         try {
             return new KafkaConnection(bootstrapServers, all);

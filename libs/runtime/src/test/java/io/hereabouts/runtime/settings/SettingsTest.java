@@ -109,9 +109,14 @@ class SettingsTest {
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 Map.of(
-                        "kafka.settings-file", kafka.toString(),
-                        "kafka.settings.client.rack", "r1",
-                        "world.postgis.password-file", postgis.toString()),
+                        "kafka.bootstrap-servers",
+                        "kafka:9092",
+                        "kafka.settings-file",
+                        kafka.toString(),
+                        "kafka.settings.client.rack",
+                        "r1",
+                        "world.postgis.password-file",
+                        postgis.toString()),
                 Map.of());
 
         KafkaConnection connection = Settings.kafka(settings);
@@ -122,6 +127,19 @@ class SettingsTest {
                         "client.rack", "r1"));
         assertThat(connection.toString()).doesNotContain("Login");
         assertThat(Settings.password(settings.world().postgis())).isEqualTo("p${x}");
+    }
+
+    @Test
+    void shouldLetTheUserTurnJmxOnForClientsOfTheEmbeddedKafka() throws Exception {
+        String jmx = "org.apache.kafka.common.metrics.JmxReporter";
+        Map<String, String> withJmx = Map.of("kafka.settings.metric.reporters", jmx);
+
+        assertThat(Settings.kafka(Settings.load(Optional.empty(), Map.of(), Map.of()))
+                        .settings())
+                .containsEntry("metric.reporters", "");
+        assertThat(Settings.kafka(Settings.load(Optional.empty(), withJmx, Map.of()))
+                        .settings())
+                .containsEntry("metric.reporters", jmx);
     }
 
     @Test
