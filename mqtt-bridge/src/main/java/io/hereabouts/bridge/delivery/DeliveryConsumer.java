@@ -40,7 +40,7 @@ public final class DeliveryConsumer {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryConsumer.class);
     private static final Duration POLL = Duration.ofMillis(500);
-    private static final int BATCH_RECORDS = 500;
+    private static final int BATCH_RECORDS = 1_000;
 
     /**
      * The size at which a batch is passed to the edge loop. It is small enough that the batch fits into the buffer
