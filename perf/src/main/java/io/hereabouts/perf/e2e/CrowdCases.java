@@ -60,10 +60,11 @@ final class CrowdCases {
     }
 
     /**
-     * Measures how fast devices resume their sessions after their edge was killed.
+     * Measures how fast devices resume their sessions on another edge.
      *
      * <p>The sessions are created on a second edge, which is then killed. They are resumed on the stack's own edge
-     * twice: first after the kill, and then again as the baseline. Both rates therefore come from the same JVM.
+     * twice: first after the kill, and then again as the baseline. Finally they move to a spare edge, which has been
+     * idle, so that its JVM has compiled none of the code that serves clients.
      */
     void failover(int devices) throws IOException, MeasurementException, InterruptedException {
         Load.Plan plan = Load.Plan.toOne(devices, PUBLISHERS, 1, options.payload, /* subscribes= */ false);
@@ -83,13 +84,21 @@ final class CrowdCases {
                 crowd.goOffline();
             }
             stack.awaitIdle();
+            Measurement sameEdge;
             try (Crowd crowd = new Crowd(stack.edge(), devices, load.firstSubscriber())) {
-                Measurement sameEdge = resume("failover: on the same edge", crowd, devices, prefix, load);
+                sameEdge = resume("failover: on the same edge", crowd, devices, prefix, load);
                 figures.atLeast(0.4, "failover: after a kill ÷ on the same edge", afterKill, sameEdge);
                 figures.add(
                         "failover: heap of the stack with all devices",
                         "MiB",
                         ProcessUsage.of(stack.process()).heapMebibytes());
+                crowd.goOffline();
+            }
+            try (ChildProcess spare = stack.startEdge("spare");
+                    Crowd crowd = new Crowd(StackFixture.broker(spare), devices, load.firstSubscriber())) {
+                stack.awaitIdle();
+                Measurement onSpare = resume("failover: on an idle edge", crowd, devices, prefix, load);
+                figures.atLeast(0.4, "failover: on an idle edge ÷ on the same edge", onSpare, sameEdge);
             }
         }
     }

@@ -93,7 +93,9 @@ class BenchmarksIT {
         assertThat(result.invariants())
                 .contains(new Invariant("cases completed", 6, 6))
                 .contains(new Invariant("failover: after a kill: Session Present", 30, 30))
-                .contains(new Invariant("failover: after a kill: copies delivered", 50, 50));
+                .contains(new Invariant("failover: after a kill: copies delivered", 50, 50))
+                .contains(new Invariant("failover: on an idle edge: Session Present", 30, 30))
+                .contains(new Invariant("failover: on an idle edge: copies delivered", 50, 50));
         assertThat(result.figures())
                 .extracting(Measurement::of)
                 .contains("publishers: stack ÷ Mosquitto", "publishers: stack ÷ " + stack.mqttAddress())
