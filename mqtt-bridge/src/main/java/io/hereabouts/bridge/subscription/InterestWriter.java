@@ -19,44 +19,45 @@ public final class InterestWriter implements Interests.Requests {
 
     private final CompactedTopicWriter writer;
     private final int partitions;
-    private final DirectBatches batches;
+
+    // Direct interests have batches of their own, so that they never wait for the resolution of a neighborhood.
+    private final InterestBatches direct;
+    private final InterestBatches resolved;
 
     public InterestWriter(EdgeConfig config, EdgeLoop loop, EdgeProducer producer) {
         String topic = config.topics().interests();
         this.writer = new CompactedTopicWriter(producer, topic, loop);
         this.partitions = producer.partitionsOf(topic);
-        this.batches = new DirectBatches(loop);
+        this.direct = new InterestBatches(loop);
+        this.resolved = new InterestBatches(loop);
         loop.every(config.tuning().retry(), writer::retry);
-        loop.every(EdgeLoop.TICK, batches::tick);
+        loop.every(EdgeLoop.TICK, direct::tick);
+        loop.every(EdgeLoop.TICK, resolved::tick);
     }
 
     @Override
     public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
         byte[] value = Framing.encode(new InterestRequest(descriptor, requestId));
-        write(interest, requestId, () -> put(interest, value, user));
+        batchesOf(interest).add(interest, requestId, () -> put(interest, value, user));
     }
 
     @Override
-    public void ended(long requestId) {
-        batches.ended(requestId);
+    public void ended(Interest interest, long requestId) {
+        batchesOf(interest).ended(requestId);
     }
 
     @Override
     public void withdraw(Interest interest) {
-        write(interest, DirectBatches.NO_REQUEST, () -> put(interest, null, null));
+        batchesOf(interest).add(interest, InterestBatches.NO_REQUEST, () -> put(interest, null, null));
     }
 
     /** Returns whether Kafka has acknowledged all requests and withdrawals. */
     public boolean isFlushed() {
-        return batches.isEmpty() && writer.unacknowledged() == 0;
+        return direct.isEmpty() && resolved.isEmpty() && writer.unacknowledged() == 0;
     }
 
-    private void write(Interest interest, long requestId, Runnable send) {
-        if (interest.isDirect()) {
-            batches.add(interest, requestId, send);
-        } else {
-            send.run();
-        }
+    private InterestBatches batchesOf(Interest interest) {
+        return interest.isDirect() ? direct : resolved;
     }
 
     private void put(Interest interest, byte @Nullable [] value, @Nullable String user) {

@@ -42,7 +42,7 @@ public final class Interests {
         void request(Interest interest, String descriptor, long requestId, @Nullable String user);
 
         /** Reports that a request needs no further answer, because its interest is active or no longer wanted. */
-        default void ended(long requestId) {}
+        default void ended(Interest interest, long requestId) {}
 
         void withdraw(Interest interest);
     }
@@ -456,7 +456,7 @@ public final class Interests {
         if (requested.remove(state.requestId) != null) {
             retries.remove(state);
             unapplied.values().forEach(waiting -> waiting.remove(state));
-            requests.ended(state.requestId);
+            requests.ended(state.interest, state.requestId);
         }
     }
 

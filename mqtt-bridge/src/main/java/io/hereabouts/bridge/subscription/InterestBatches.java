@@ -6,12 +6,13 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * Collects the writes of {@linkplain Interest#isDirect direct interests} in batches, as in a group commit. A batch
- * costs a barrier in every partition of {@code filters}, however few interests it has. The next batch therefore waits
- * until the last request of the previous batch has ended, or until the next {@link #tick}. A request on a quiet edge
- * does not wait. Confined to the edge loop.
+ * Collects requests and withdrawals of interests in batches, as in a group commit. Each write to the Kafka topic
+ * {@code interests} wakes the resolver, all routers and all edges, and a batch of direct interests costs a barrier in
+ * every partition of {@code filters}, however small it is. The next batch therefore waits until the last request of the
+ * previous batch has ended, or until the next {@link #tick}. A request on a quiet edge does not wait. Confined to the
+ * edge loop.
  */
-final class DirectBatches {
+final class InterestBatches {
     /** The request id of a withdrawal, which gets no answer. */
     static final long NO_REQUEST = 0;
 
@@ -22,7 +23,7 @@ final class DirectBatches {
     private long awaited = NO_REQUEST;
     private boolean scheduled;
 
-    DirectBatches(Executor loop) {
+    InterestBatches(Executor loop) {
         this.loop = loop;
     }
 

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-class DirectBatchesTest {
+class InterestBatchesTest {
     private final Queue<Runnable> loop = new ArrayDeque<>();
     private final List<String> sent = new ArrayList<>();
-    private final DirectBatches batches = new DirectBatches(loop::add);
+    private final InterestBatches batches = new InterestBatches(loop::add);
 
     @Test
     void shouldHoldWritesUntilTheLastRequestOfThePreviousBatchHasEnded() {
@@ -70,7 +70,7 @@ class DirectBatchesTest {
     }
 
     private void withdraw(String filter) {
-        batches.add(interest(filter), DirectBatches.NO_REQUEST, () -> sent.add("-" + filter));
+        batches.add(interest(filter), InterestBatches.NO_REQUEST, () -> sent.add("-" + filter));
     }
 
     private static Interest interest(String filter) {
