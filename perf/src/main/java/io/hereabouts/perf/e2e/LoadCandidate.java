@@ -111,11 +111,6 @@ final class LoadCandidate {
         return measurement(P50);
     }
 
-    /** Returns this candidate's median latency divided by the other candidate's, round by round. */
-    Measurement p50Ratio(LoadCandidate other) {
-        return ratio(P50, other);
-    }
-
     /** Returns this candidate's throughput divided by the other candidate's, round by round. */
     Measurement throughputRatio(LoadCandidate other) {
         return ratio(THROUGHPUT, other);

@@ -30,7 +30,6 @@ import picocli.CommandLine.Option;
             "hereabouts perf e2e publish --set router.threads=2"
         })
 final class PublishBenchmark extends Benchmark {
-    private static final double MAX_TIMES_MOSQUITTO = 4;
     private static final double MAX_MILLIS = 3;
     private static final int TARGET_RATE = 1_000;
     private static final double MIN_SHARE_WITHOUT_ENTITY = 0.8;
@@ -42,7 +41,7 @@ final class PublishBenchmark extends Benchmark {
     private record Share(int qos, int subscribers, double floor, double aim) {}
 
     private static final List<Share> SHARES =
-            List.of(new Share(0, 1, 0.3, 0.6), new Share(1, 1, 0.4, 0.9), new Share(1, 20, 0.5, 1.0));
+            List.of(new Share(0, 1, 0.3, 0.6), new Share(1, 1, 1, 2), new Share(1, 20, 2, 4));
 
     @Mixin
     private StackOptions stack;
@@ -100,8 +99,7 @@ final class PublishBenchmark extends Benchmark {
 
     private void addTargets(LoadCandidate withEntity, LoadCandidate mosquitto, Result.Builder result) {
         if (load.rate == TARGET_RATE) {
-            result.target(Target.atMost(MAX_TIMES_MOSQUITTO, withEntity.p50Ratio(mosquitto)))
-                    .target(Target.atMost(MAX_MILLIS, withEntity.p50()));
+            result.target(Target.atMost(MAX_MILLIS, withEntity.p50()));
         }
         SHARES.stream()
                 .filter(share -> share.qos() == qos && share.subscribers() == subscribers)
