@@ -1,6 +1,9 @@
 package io.hereabouts.schemas.record;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * A bounds-checked reader of Avro binary. It never reads past the end of its array, whatever the length fields in the
@@ -66,6 +69,43 @@ final class AvroCursor {
         long length = nextLong();
         skip(length);
         return ByteBuffer.wrap(bytes, at - (int) length, (int) length);
+    }
+
+    /** Reads a value of Avro's type {@code bytes} into an array of its own. */
+    ByteBuffer nextCopiedBytes() throws UndecodableException {
+        long length = nextLong();
+        skip(length);
+        return ByteBuffer.wrap(Arrays.copyOfRange(bytes, at - (int) length, at));
+    }
+
+    String nextString() throws UndecodableException {
+        long length = nextLong();
+        skip(length);
+        return new String(bytes, at - (int) length, (int) length, StandardCharsets.UTF_8);
+    }
+
+    boolean nextBoolean() throws UndecodableException {
+        skip(1);
+        return bytes[at - 1] == 1;
+    }
+
+    float nextFloat() throws UndecodableException {
+        skip(Float.BYTES);
+        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getFloat(at - Float.BYTES);
+    }
+
+    double nextDouble() throws UndecodableException {
+        skip(Double.BYTES);
+        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getDouble(at - Double.BYTES);
+    }
+
+    /** Reads the branch of a union of null and one other type, and returns whether a value follows. */
+    boolean nextIsPresent() throws UndecodableException {
+        long branch = nextLong();
+        if (branch != 0 && branch != 1) {
+            throw new UndecodableException("branch " + branch + " of a union");
+        }
+        return branch == 1;
     }
 
     void skip(long count) throws UndecodableException {

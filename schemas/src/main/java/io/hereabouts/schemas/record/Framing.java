@@ -118,6 +118,9 @@ public final class Framing {
             int id = schemaId(bytes);
             Schema writer = schemas.schemaOf(id);
             try {
+                if (id == SchemaIds.PUBLICATION) {
+                    return PublicationDecoder.decode(bytes);
+                }
                 if (id == SchemaIds.DELIVERY) {
                     return DeliveryBytes.decode(bytes);
                 }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.schemas.avro.Applied;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Owner;
+import io.hereabouts.schemas.avro.Publication;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
@@ -116,6 +119,18 @@ class FramingTest {
                     assertThat(e.getMessage()).isNotBlank();
                 }
             }
+        }
+    }
+
+    @Test
+    void shouldRoundTripAPublicationWithALocationAndAGeofence() throws Exception {
+        for (LonLat location : List.of(new LonLat(13.4, -52.5, 3f, true, -7L), new LonLat(0d, 1d, 0f, false, null))) {
+            Publication publication = Publication.newBuilder(Records.publication(new SplittableRandom(1)))
+                    .setLocation(location)
+                    .setGeofence("AROUND (1)")
+                    .build();
+
+            assertThat(Framing.decode(Framing.encode(publication))).isEqualTo(publication);
         }
     }
 

@@ -92,6 +92,11 @@ final class Release {
         String retired = "RETIRED = read(Map.ofEntries(";
         ids = replace(ids, retired, retired + "Map.entry(BASE + 1, \"retired/1-publication.avsc\"),");
         List<Path> sources = new ArrayList<>(List.of(source("SchemaIds.java", ids)));
+        String decoder = replace(
+                recordSource("PublicationDecoder.java"), "userProperties(in),", "userProperties(in), in.nextString(),");
+        sources.add(source("PublicationDecoder.java", decoder));
+        // The compiler has copied the old id into this class.
+        sources.add(source("Framing.java", recordSource("Framing.java")));
         sources.addAll(recordClasses());
         return sources;
     }
@@ -102,7 +107,11 @@ final class Release {
     }
 
     private static String ids() throws IOException {
-        return Files.readString(SCHEMAS.resolve("java").resolve(IDS).resolve("SchemaIds.java"));
+        return recordSource("SchemaIds.java");
+    }
+
+    private static String recordSource(String name) throws IOException {
+        return Files.readString(SCHEMAS.resolve("java").resolve(IDS).resolve(name));
     }
 
     private static String publication() throws IOException {
