@@ -1,11 +1,12 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.schemas.avro.TrackedEntity;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.kafka.streams.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +33,13 @@ final class EntityCache {
     }
 
     private final long maxHeapBytes;
-    private final BiConsumer<String, byte[]> write;
+    private final Consumer<List<KeyValue<String, byte[]>>> write;
     private final Map<String, Entry> byLastUse = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
-    private final Queue<Entry> dirtyEntries = new ArrayDeque<>();
+    private final List<Entry> dirtyEntries = new ArrayList<>();
     private long heapBytes;
 
-    /** Creates an empty cache that passes the id and the encoded state of each changed entity to {@code write}. */
-    EntityCache(long maxHeapBytes, BiConsumer<String, byte[]> write) {
+    /** Creates an empty cache that passes the ids and the encoded states of changed entities to {@code write}. */
+    EntityCache(long maxHeapBytes, Consumer<List<KeyValue<String, byte[]>>> write) {
         this.maxHeapBytes = maxHeapBytes;
         this.write = write;
     }
@@ -78,10 +79,12 @@ final class EntityCache {
 
     /** Writes all changes that have not been written yet. */
     void flush() {
-        while (!dirtyEntries.isEmpty()) {
-            Entry entry = dirtyEntries.element();
-            write.accept(entry.entity, entry.dirty);
-            dirtyEntries.remove().dirty = null;
+        if (!dirtyEntries.isEmpty()) {
+            write.accept(dirtyEntries.stream()
+                    .map(entry -> KeyValue.pair(entry.entity, entry.dirty))
+                    .toList());
+            dirtyEntries.forEach(entry -> entry.dirty = null);
+            dirtyEntries.clear();
         }
     }
 }

@@ -66,7 +66,7 @@ final class EntityStore implements AutoCloseable {
      */
     EntityStore(KeyValueStore<String, byte[]> store, EntityQuota quota, long cacheBytes, Consumer<String> onDelete) {
         this.store = store;
-        this.cache = new EntityCache(cacheBytes, store::put);
+        this.cache = new EntityCache(cacheBytes, store::putAll);
         this.quota = quota;
         this.onDelete = onDelete;
         quota.addTasks(1);

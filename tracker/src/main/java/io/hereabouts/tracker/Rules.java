@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.tracker.TrackerFile.CollectionRule;
 import io.hereabouts.tracker.TrackerFile.SilenceRule;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,12 @@ record Rules(TrackerFile file, Map<String, GeofenceCollection> collections, long
 
     /** Returns whether the tracker file defines a collection with this name, even if it has not been resolved yet. */
     boolean definesCollection(String name) {
-        return file.collections().stream().anyMatch(rule -> rule.name().equals(name));
+        for (CollectionRule rule : file.collections()) {
+            if (rule.name().equals(name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
