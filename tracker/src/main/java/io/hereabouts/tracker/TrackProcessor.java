@@ -49,7 +49,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private static final long WRITE_INTERVAL_MILLIS = 1_000;
 
     /** The time for which a transaction stays open after its first event. */
-    private static final Duration EVENT_COMMIT_DELAY = Duration.ofMillis(25);
+    private static final Duration EVENT_COMMIT_DELAY = Duration.ofMillis(45);
 
     /** The time for which a transaction without events stays open after its first change. */
     private static final Duration STATE_COMMIT_DELAY = Duration.ofMillis(250);
