@@ -67,6 +67,16 @@ class ScriptIT {
                 .contains(PARALLEL);
     }
 
+    /** The JVM never grows the young generation beyond {@code NewSize} if the heap starts at its largest size. */
+    @Test
+    void shouldStartWithASmallYoungGenerationOnlyIfItCanGrow() {
+        String smallYoung = "-XX:NewSize=" + (32 << 20);
+
+        assertThat(flags("-XX:MaxRAM=256g", "edge")).contains(smallYoung, "-XX:InitialHeapSize=" + (1 << 30));
+        assertThat(flags("-Xmx4g -Xmx256m", "edge")).contains(smallYoung, "-XX:InitialHeapSize=" + (128 << 20));
+        assertThat(flags("-Xms1g -Xmx1g", "edge")).contains(PARALLEL).doesNotContain(smallYoung);
+    }
+
     @Test
     void shouldSayInOneLineWhatVerifyNeedsBesidesJavaAndMaven() throws Exception {
         Files.copy(Path.of("../..", "verify"), home.resolve("verify"));
