@@ -30,10 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a whole stack in one process: Kafka (unless the settings name an external one), the world model, a resolver, a
- * router, optionally a tracker, and an edge. They are started in this order and closed in reverse. If a step fails, everything that was
- * started is closed again. The stack stores its data in the directory of the setting {@code data}, and never deletes
- * it.
+ * Runs a whole stack in one process: Kafka (unless the settings name an external one), the world model, a router,
+ * optionally a tracker, a resolver and an edge. They are started in this order and closed in reverse. If a step fails,
+ * everything that was started is closed again. The stack stores its data in the directory of the setting {@code data},
+ * and never deletes it.
  */
 public final class EmbeddedStack implements AutoCloseable {
 
@@ -86,10 +86,12 @@ public final class EmbeddedStack implements AutoCloseable {
             this.services = new Services(wiring, health, started);
             this.world = step("world model", () -> services.world(START_TIMEOUT, metrics));
             progress.accept("starting the resolver and the router");
-            Resolver resolver = step("resolver", () -> services.resolver(world, metrics));
+            // The router, the tracker and the resolver join their consumer groups and load their state concurrently.
             Routers router = step("router", () -> services.router(metrics));
-            // The resolver, the router and the tracker join their consumer groups and load their state concurrently.
             this.tracker = withTracker ? Optional.of(launchTracker(metrics)) : Optional.empty();
+            // The resolver is launched last, because launching a tracker with a large state can take long. If the stack
+            // was stopped for longer than edge.expiry, a resolver would end the sessions of the edge in the meantime.
+            Resolver resolver = step("resolver", () -> services.resolver(world, metrics));
             step("resolver", () -> {
                 Services.awaitReady(resolver, START_TIMEOUT);
                 return resolver;
@@ -166,9 +168,7 @@ public final class EmbeddedStack implements AutoCloseable {
         return new ProcessHealth(List.of(WorldSource.NAME, "resolver", "router", "edge"));
     }
 
-    /**
-     * Creates health checks like {@link #health}, which also wait for a tracker and a console.
-     */
+    /** Creates health checks like {@link #health}, which also wait for a tracker and a console. */
     public static ProcessHealth healthWithTrackerAndConsole() {
         ProcessHealth health = health();
         health.starting("tracker", "has not started");
