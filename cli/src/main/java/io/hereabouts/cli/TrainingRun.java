@@ -17,12 +17,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * A program that loads the classes that the servers and the short commands need to start. The {@code hereabouts} script
  * runs it once to create an archive for class data sharing, which makes later commands start faster. The run starts a
- * whole stack, on free loopback ports and in a temporary directory, and sends a message through it.
+ * whole stack on free loopback ports, and sends a message through it.
+ *
+ * <p>The only argument is a directory for the stack's data. The caller deletes that directory after the JVM has exited,
+ * because after a timeout or a signal the stack still writes to it.
  */
 final class TrainingRun {
 
@@ -30,8 +32,8 @@ final class TrainingRun {
 
     private TrainingRun() {}
 
-    public static void main(String[] args) throws IOException, InterruptedException {
-        Path directory = Files.createTempDirectory("hereabouts-training");
+    public static void main(String[] args) throws InterruptedException {
+        Path directory = Path.of(args[0]);
         Callable<Void> training = () -> {
             importFile(directory);
             runStack(directory);
@@ -44,8 +46,6 @@ final class TrainingRun {
         } catch (ExecutionException | TimeoutException e) {
             // The classes that have been loaded so far are still worth archiving.
             System.err.println("The training run is incomplete: " + e);
-        } finally {
-            Utils.delete(directory.toFile());
         }
         System.exit(0);
     }

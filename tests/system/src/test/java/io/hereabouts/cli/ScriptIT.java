@@ -8,6 +8,7 @@ import io.hereabouts.testkit.process.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,11 +96,34 @@ class ScriptIT {
         }
     }
 
+    @Test
+    void shouldLeaveNoFilesBehindIfStoppedDuringTheTrainingRun() throws IOException {
+        Path jdk = home.resolve("jdk");
+        Files.createDirectories(jdk.resolve("bin"));
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17\"");
+        Files.writeString(
+                jdk.resolve("bin/java"),
+                """
+                #!/usr/bin/env bash
+                for option; do [[ $option == -XX:ArchiveClassesAtExit=* ]] && echo incomplete >"${option#*=}"; done
+                kill $PPID
+                """);
+        Files.setPosixFilePermissions(jdk.resolve("bin/java"), PosixFilePermissions.fromString("rwx------"));
+
+        Command.Result result = Command.run(
+                List.of("bash", home.resolve("bin/hereabouts").toString(), "up"), Map.of("JAVA_HOME", jdk.toString()));
+
+        assertThat(result.output()).contains("archiving classes");
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(home.toFile().list()).containsExactlyInAnyOrder("bin", "lib", "jdk");
+    }
+
     /** This needs its own test, because a failed training run only makes later starts slower. */
     @Test
     @Tag("slow")
     void shouldSendAMessageThroughAWholeStackInTheTrainingRun() throws InterruptedException {
-        try (ChildProcess run = Jvm.of("training", TrainingRun.class).small(256).start()) {
+        try (ChildProcess run =
+                Jvm.of("training", TrainingRun.class).small(256).arguments(home).start()) {
             assertThat(run.awaitExit(Duration.ofMinutes(2))).isZero();
             assertThat(run.output())
                     .contains("1 entity would be imported", "trained")
