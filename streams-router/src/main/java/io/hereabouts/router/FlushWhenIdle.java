@@ -39,7 +39,11 @@ final class FlushWhenIdle {
         };
     }
 
-    /** Polls the consumer of the current stream thread. Flushes the thread's producer before the poll would wait. */
+    /**
+     * Polls the consumer of the current stream thread. If no records are ready and the thread has sent some, this
+     * method does not wait for new records. It flushes the thread's producer instead, which blocks until Kafka has
+     * answered, as a commit does.
+     */
     static ConsumerRecords<byte[], byte[]> poll(
             Function<Duration, ConsumerRecords<byte[], byte[]>> consumer, Duration timeout) {
         Producer<?, ?> producer = UNFLUSHED.get();
