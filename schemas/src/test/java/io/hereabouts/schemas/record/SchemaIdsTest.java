@@ -23,6 +23,7 @@ import org.apache.avro.SchemaNormalization;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.BinaryEncoder;
+import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,17 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_032, -8_889_033_469_111_843_542L),
                         Map.entry(1_000_000_033, 3_901_467_124_892_081_068L),
                         Map.entry(1_000_000_034, -3_857_753_790_959_829_670L)));
+    }
+
+    /** {@link Framing} needs this encoder, which Avro omits if a union is not one of null and a single other type. */
+    @Test
+    void shouldHaveAGeneratedEncoderForEachSchema() throws ReflectiveOperationException {
+        for (Schema schema : SchemaIds.all().values()) {
+            Class<?> type = Class.forName(schema.getFullName());
+
+            assertThat(type.getMethod("customEncode", Encoder.class).getDeclaringClass())
+                    .isEqualTo(type);
+        }
     }
 
     @Test
