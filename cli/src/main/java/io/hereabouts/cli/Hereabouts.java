@@ -112,8 +112,8 @@ public final class Hereabouts {
     }
 
     /**
-     * Returns a tree with only the top-level command of this name, because reading the annotations of all commands would
-     * delay every start. For {@code help} and unknown names, returns the whole tree.
+     * Returns a tree with only the top-level command of this name, because reading the annotations of all commands
+     * would delay every start. For {@code help} and unknown names, returns the whole tree.
      */
     static CommandLine commandLineFor(String name) {
         Command root = Hereabouts.class.getAnnotation(Command.class);

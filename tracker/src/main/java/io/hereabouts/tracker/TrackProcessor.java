@@ -132,6 +132,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
                 context.getStateStore(TrackerTopology.STORE), quota, CACHE_BYTES / partitions, this::onDelete);
         commits.add(context, store::flush);
         context.<CommitHook>getStateStore(CommitHook.NAME).beforeEachCommit(() -> {
+            // Kafka Streams can also commit a suspended task, which close() has already removed from the commits.
             store.flush();
             commits.prepare();
         });

@@ -61,7 +61,9 @@ public final class BusyBatching implements AutoCloseable {
     /**
      * Runs a write now or later, but before all writes that are submitted after this call has returned.
      *
-     * @param write passes a record to the producer; must neither block nor throw
+     * @param write passes a record to the producer; must neither block nor throw. A write of QoS 0 may run on any
+     *     thread that calls this class, while this object's lock is held. It must therefore not take a lock that a
+     *     caller may hold.
      */
     void submit(int qos, Runnable write) {
         if (!tryHold(qos, write)) {

@@ -85,7 +85,8 @@ public final class Processes {
      */
     private static Jvm measured(String name) {
         List<String> tuning = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.matches("-Xmx([2-9]|\\d{2,})g|-XX:(\\+Use\\w+GC|.*(Compiler|Inline|HugePages).*)"))
+                .filter(option ->
+                        option.matches("-Xmx([2-9]|\\d{2,})g|-XX:(\\+Use\\w+GC|.*(Compiler|Inline|HugePages).*)"))
                 .toList();
         return jvm(name).options(MEASURED_OPTIONS).options(tuning).options(inheritedOptions());
     }
