@@ -88,7 +88,7 @@ final class SessionEncoder {
             written.claim = own.claim;
             out.add(new SessionLog.Entry(own.key(SessionKey.CLAIM), Framing.encode(own.claim)));
         }
-        if (written.session != null && !written.session.equals(own.session)) {
+        if (written.session != null && own.session != null && !written.session.equals(own.session)) {
             // The ended session is deleted first, so that a crash cannot mix its parts with those of a new session.
             encode(own, null, lagging, now, out);
         }

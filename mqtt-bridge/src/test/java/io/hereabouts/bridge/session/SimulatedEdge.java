@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
@@ -30,6 +31,8 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -284,7 +287,39 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
 
     @Override
     public SessionLog openWriter() {
-        return entries -> entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry)));
+        return entries -> {
+            assertReleasedCursorsComeLast(entries);
+            entries.forEach(entry -> sessionWrites.add(() -> kafka.append(entry)));
+        };
+    }
+
+    /**
+     * The next owner restores a session as soon as it reads a released cursor, so it would miss any later record. That
+     * does not matter if the next owner has already deleted the claim.
+     */
+    private void assertReleasedCursorsComeLast(List<SessionLog.Entry> commit) {
+        Set<SessionKey> released = new HashSet<>();
+        for (SessionLog.Entry entry : commit) {
+            SessionKey key = entry.key();
+            var cursor = new SessionKey(key.client(), key.claim(), SessionKey.CURSOR);
+            assertThat(released).as("released before %s", key).doesNotContain(cursor);
+            if (key.equals(cursor) && isReleased(entry.value()) && hasClaim(key)) {
+                released.add(cursor);
+            }
+        }
+    }
+
+    private static boolean isReleased(byte @Nullable [] cursor) {
+        return cursor != null
+                && assertDoesNotThrow(() -> Framing.decode(cursor, SessionCursor.class))
+                        .getReleased();
+    }
+
+    private boolean hasClaim(SessionKey key) {
+        return peers.registry()
+                .find(key.client(), key.claim())
+                .filter(stored -> !stored.isOrphan())
+                .isPresent();
     }
 
     @Override
