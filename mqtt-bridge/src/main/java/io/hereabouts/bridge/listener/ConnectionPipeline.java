@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.mqtt.MqttDecoder;
 import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
@@ -74,6 +75,13 @@ final class ConnectionPipeline {
         return sizes;
     }
 
+    private SslHandler newTlsHandler(Channel channel) {
+        SslHandler handler = tls.get().newHandler(channel.alloc());
+        // The handshake needs no timeout of its own, because the time for the CONNECT includes it.
+        handler.setHandshakeTimeoutMillis(0);
+        return handler;
+    }
+
     /** Returns the budget of {@link UnauthenticatedBytes}, for tests. */
     SharedBudget unauthenticatedMemory() {
         return unauthenticatedMemory;
@@ -93,7 +101,7 @@ final class ConnectionPipeline {
             pipeline.addLast(ProxyHeaderHandler.withDecoders(() -> refusals.accept("no_proxy_header")));
         }
         if (Listeners.isEncrypted(kind)) {
-            pipeline.addLast(tls.get().newHandler(channel.alloc()));
+            pipeline.addLast(newTlsHandler(channel));
         }
         if (kind == MqttListener.WEBSOCKET || kind == MqttListener.SECURE_WEBSOCKET) {
             pipeline.addLast(new HttpServerCodec(), new HttpObjectAggregator(/* maxContentLength= */ 0));

@@ -82,7 +82,8 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
     }
 
     private static String unreadable(Exception cause) {
-        return "is not a PKCS #12 or JKS file with the given password: " + cause.getMessage();
+        return "is not a PKCS #12 or JKS file with the given password"
+                + (cause.getMessage() == null ? "" : ": " + cause.getMessage());
     }
 
     private static KeyStore load(byte[] content, Listeners.Store file) throws IOException, GeneralSecurityException {

@@ -45,6 +45,18 @@ class ConnectionHandlerTest {
     }
 
     @Test
+    void shouldGiveATlsHandshakeTheWholeTimeForTheConnect() {
+        ScriptedConnection client = edge.open(MqttListener.TLS);
+        client.socket.advance(ConnectionHandler.CONNECT_TIMEOUT.minusSeconds(1));
+        assertThat(client.socket.isOpen()).isTrue();
+
+        client.socket.advance(Duration.ofSeconds(1));
+
+        assertThat(client.socket.isOpen()).isFalse();
+        assertThat(edge.refusals).containsExactly("no_connect");
+    }
+
+    @Test
     void shouldDecodeNothingBetweenTheConnectAndTheConnack() {
         byte[] reservedType = bytes("00 {}");
         ScriptedConnection client =

@@ -8,6 +8,9 @@ import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLException;
 
 /**
  * The real {@link ConnectionPipeline} between embedded sockets and an edge that does only what the test tells it.
@@ -45,12 +50,21 @@ final class ScriptedEdge implements AutoCloseable {
                 new Listeners("localhost", Map.of(), "/mqtt", Optional.empty(), maxConnections, proxyProtocol),
                 MAX_PACKET_BYTES,
                 PUBLISH_TIMEOUT,
-                () -> {
-                    throw new AssertionError("The scripted edge has no TLS");
-                },
+                ScriptedEdge::tlsWithoutKeys,
                 () -> Instant.EPOCH,
                 refusals::add,
                 (packet, transport) -> connections.forEach(each -> each.connectedIfOwn(packet, transport)));
+    }
+
+    /** Returns a context that can wait for a handshake, but cannot complete one. */
+    private static SslContext tlsWithoutKeys() {
+        try {
+            var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(null, null);
+            return SslContextBuilder.forServer(keys).build();
+        } catch (GeneralSecurityException | SSLException e) {
+            throw new AssertionError(e);
+        }
     }
 
     ScriptedConnection open(MqttListener kind) {
