@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -29,10 +31,17 @@ public final class NoEntityFilter implements ConsumerInterceptor<byte[], byte[]>
 
     private @Nullable TrackerMetrics metrics;
 
+    /** Adds the filter after any interceptors that the user has configured, so that those still see every record. */
     static void addTo(Properties settings, TrackerMetrics metrics) {
-        settings.put(
-                StreamsConfig.mainConsumerPrefix(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG),
-                NoEntityFilter.class.getName());
+        String key = ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG;
+        String classes = Stream.of(StreamsConfig.mainConsumerPrefix(key), StreamsConfig.consumerPrefix(key), key)
+                .map(settings::getProperty)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .filter(configured -> !configured.isBlank())
+                .map(configured -> configured + ",")
+                .orElse("");
+        settings.put(StreamsConfig.mainConsumerPrefix(key), classes + NoEntityFilter.class.getName());
         settings.put(METRICS, metrics);
     }
 

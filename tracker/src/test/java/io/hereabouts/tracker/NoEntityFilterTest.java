@@ -43,4 +43,16 @@ class NoEntityFilterTest {
                         .count())
                 .isEqualTo(2);
     }
+
+    @Test
+    void shouldKeepTheInterceptorsOfTheUser() {
+        Properties configured = new Properties();
+        configured.put("consumer.interceptor.classes", "org.example.Audit");
+
+        NoEntityFilter.addTo(configured, new TrackerMetrics(new SimpleMeterRegistry()));
+
+        assertThat(configured)
+                .containsEntry(
+                        "main.consumer.interceptor.classes", "org.example.Audit," + NoEntityFilter.class.getName());
+    }
 }
