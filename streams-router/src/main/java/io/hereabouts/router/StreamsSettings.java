@@ -9,15 +9,12 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.processor.assignment.assignors.StickyTaskAssignor;
 
-/**
- * Builds the Kafka Streams configuration of a router. The class is public so that benchmarks can run other topologies
- * with the same configuration.
- */
-public final class StreamsSettings {
+/** Builds the Kafka Streams configuration of a router. */
+final class StreamsSettings {
 
     private StreamsSettings() {}
 
-    public static Properties of(RouterConfig config) {
+    static Properties of(RouterConfig config) {
         Map<String, Object> s = config.kafka().common();
         s.put(StreamsConfig.APPLICATION_ID_CONFIG, config.group());
         s.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, config.threads());
