@@ -9,7 +9,8 @@ import java.util.concurrent.Executor;
  * Collects requests and withdrawals of interests in batches, as in a group commit. Each write to the Kafka topic
  * {@code interests} wakes the resolver, all routers and all edges, and a batch of direct interests costs a barrier in
  * every partition of {@code filters}, however small it is. The next batch therefore waits until the last request of the
- * previous batch has ended, or until the next {@link #tick}. A request on a quiet edge does not wait. Confined to the
+ * previous batch has ended, or until the next {@link #tick}. A request on a quiet edge does not wait. Nobody waits for
+ * the withdrawal of a direct interest, so a batch of only such withdrawals is sent at the next tick. Confined to the
  * edge loop.
  */
 final class InterestBatches {
@@ -21,6 +22,9 @@ final class InterestBatches {
     private final Executor loop;
     private final Map<Interest, Write> next = new LinkedHashMap<>();
     private long awaited = NO_REQUEST;
+    /** Whether the next batch should be sent as soon as the previous batch has ended. */
+    private boolean isDue;
+
     private boolean scheduled;
 
     InterestBatches(Executor loop) {
@@ -30,19 +34,22 @@ final class InterestBatches {
     /** Adds a request or a withdrawal to the next batch, in place of any unsent write of the same interest. */
     void add(Interest interest, long requestId, Runnable send) {
         next.put(interest, new Write(requestId, send));
+        isDue |= requestId != NO_REQUEST || !interest.isDirect();
         schedule();
     }
 
     /** Reports that the interest of a request is active, or no longer wanted. */
     void ended(long requestId) {
         if (requestId == awaited) {
-            tick();
+            awaited = NO_REQUEST;
+            schedule();
         }
     }
 
     /** Stops waiting for the previous batch, whose requests may never be answered. Must be called periodically. */
     void tick() {
         awaited = NO_REQUEST;
+        isDue = !next.isEmpty();
         schedule();
     }
 
@@ -52,7 +59,7 @@ final class InterestBatches {
 
     /** Sends the batch after the tasks that are queued on the edge loop, so that it includes their writes. */
     private void schedule() {
-        if (!scheduled && awaited == NO_REQUEST && !next.isEmpty()) {
+        if (isDue && !scheduled && awaited == NO_REQUEST) {
             scheduled = true;
             loop.execute(this::send);
         }
@@ -60,6 +67,7 @@ final class InterestBatches {
 
     private void send() {
         scheduled = false;
+        isDue = false;
         for (Write write : next.values()) {
             write.send().run();
             if (write.requestId() != NO_REQUEST) {

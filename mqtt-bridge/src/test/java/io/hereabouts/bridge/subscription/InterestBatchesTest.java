@@ -46,13 +46,25 @@ class InterestBatchesTest {
     }
 
     @Test
-    void shouldNotWaitForABatchOfWithdrawals() {
+    void shouldHoldWithdrawalsOfDirectInterestsUntilATickOrARequest() {
         withdraw("a");
+        assertThat(runLoop()).isEmpty();
+        batches.tick();
         assertThat(runLoop()).containsExactly("-a");
 
-        request("b", 1);
+        withdraw("b");
+        request("c", 1);
 
-        assertThat(runLoop()).containsExactly("+b");
+        assertThat(runLoop()).containsExactly("-b", "+c");
+    }
+
+    @Test
+    void shouldWithdrawOtherInterestsAtOnce() {
+        var resolved = new Interest(NeighborhoodId.ofCanonical("{}"), TopicFilter.parse("a"), EdgeId.of("edge"));
+
+        batches.add(resolved, InterestBatches.NO_REQUEST, () -> sent.add("-a"));
+
+        assertThat(runLoop()).containsExactly("-a");
     }
 
     @Test
