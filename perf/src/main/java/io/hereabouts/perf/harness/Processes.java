@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Starts brokers and Hereabouts components as child JVMs.
@@ -21,6 +22,8 @@ public final class Processes {
     private static final List<String> INHERITED_OPTIONS =
             List.of("--enable-native", "--sun-misc", "-Dlogback", "-XX:TieredStopAtLevel");
     private static final List<String> MEASURED_OPTIONS = List.of("-Xmx2g");
+    private static final Pattern TUNING_OPTIONS = Pattern.compile(
+            "-Xmx([2-9]|\\d{2,})g|-Xms.*|-XX:(\\+Use\\w+GC|.*(NewSize|Young|Metaspace|Compiler|Inline|HugePages).*)");
     private static final int SMALL_HEAP_MEGABYTES = 384;
 
     private Processes() {}
@@ -85,8 +88,7 @@ public final class Processes {
      */
     private static Jvm measured(String name) {
         List<String> tuning = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option ->
-                        option.matches("-Xmx([2-9]|\\d{2,})g|-XX:(\\+Use\\w+GC|.*(Compiler|Inline|HugePages).*)"))
+                .filter(TUNING_OPTIONS.asMatchPredicate())
                 .toList();
         return jvm(name).options(MEASURED_OPTIONS).options(tuning).options(inheritedOptions());
     }
