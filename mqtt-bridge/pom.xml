@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-edge-api</artifactId>
+      <artifactId>hereabouts-rules</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -1,8 +1,9 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.tracker.GeofenceCollection.Member;
-import io.hereabouts.tracker.TrackerFile.CollectionRule;
 import io.hereabouts.world.CategoryWarning;
 import io.hereabouts.world.Footprint;
 import io.hereabouts.world.Resolution;
@@ -94,7 +95,7 @@ final class CollectionResolver {
      * @throws WorldUnavailableException if the world model cannot be read. The rules then stay unchanged, and the next
      *     call tries again.
      */
-    void update(TrackerFile file, Duration wait) throws WorldUnavailableException, InterruptedException {
+    void update(RuleSet file, Duration wait) throws WorldUnavailableException, InterruptedException {
         Rules before = rules;
         boolean isNewFile = before == null || !before.file().equals(file);
         if (worldVersion < 0) {

@@ -14,7 +14,7 @@ import io.hereabouts.model.geometry.NearBoxes;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Relation;
-import io.hereabouts.tracker.TrackerFile.CollectionRule;
+import io.hereabouts.rules.event.CollectionRule;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

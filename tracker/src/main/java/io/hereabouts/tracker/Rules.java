@@ -1,7 +1,8 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.tracker.TrackerFile.CollectionRule;
-import io.hereabouts.tracker.TrackerFile.SilenceRule;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.rules.event.SilenceRule;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param epoch a number that increases with each change that can affect stored entities: a new file, or a change of
  *     a collection's geofences
  */
-record Rules(TrackerFile file, Map<String, GeofenceCollection> collections, long epoch) {
+record Rules(RuleSet file, Map<String, GeofenceCollection> collections, long epoch) {
 
     /** Returns whether the tracker file defines a collection with this name, even if it has not been resolved yet. */
     boolean definesCollection(String name) {
@@ -30,7 +31,7 @@ record Rules(TrackerFile file, Map<String, GeofenceCollection> collections, long
      * because a forgotten setting must not cause an event for every parked vehicle.
      */
     boolean hasFile() {
-        return !file.equals(TrackerFile.NONE);
+        return !file.equals(RuleSet.NONE);
     }
 
     /** Returns whether a collection was removed from the tracker file, so that the visits to its geofences must end. */

@@ -1,9 +1,9 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.rules.event.SilenceRule;
 import io.hereabouts.schemas.avro.LiveTopic;
 import io.hereabouts.schemas.avro.SilenceTimer;
 import io.hereabouts.schemas.avro.TrackedEntity;
-import io.hereabouts.tracker.TrackerFile.SilenceRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.runtime.ops.DaemonThreads;
@@ -38,7 +39,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
 
     private final Started started = new Started();
     private final TrackerMetrics metrics;
-    private final Optional<WatchedFile<TrackerFile>> file;
+    private final Optional<WatchedFile<RuleSet>> file;
     private final CollectionResolver collections;
     private final StreamsSupervisor streams;
     private final TopicFollower forwarder;
@@ -87,7 +88,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     }
 
     private void updateCollections() throws WorldUnavailableException, InterruptedException {
-        collections.update(file.map(WatchedFile::content).orElse(TrackerFile.NONE), INTERVAL);
+        collections.update(file.map(WatchedFile::content).orElse(RuleSet.NONE), INTERVAL);
         metrics.collections(collections::rules, collections::isStale);
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
@@ -90,12 +91,12 @@ public record TrackerConfig(
      * @param reloads is called with {@code applied} or {@code refused} after each change of the file
      * @throws IllegalStateException if the file is unreadable or invalid
      */
-    Optional<WatchedFile<TrackerFile>> watchFile(Consumer<String> reloads) {
+    Optional<WatchedFile<RuleSet>> watchFile(Consumer<String> reloads) {
         return file.map(path -> new WatchedFile<>(
                 "tracker.file",
                 path,
                 reload,
-                bytes -> TrackerFile.parse(new String(bytes, StandardCharsets.UTF_8), descriptors),
+                bytes -> RuleSet.parse(new String(bytes, StandardCharsets.UTF_8), descriptors),
                 reloads));
     }
 }

@@ -8,6 +8,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.EntityState;
@@ -65,7 +66,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     private final Path directory;
     private final Map<String, EntityState> states = new HashMap<>();
     private TopologyTestDriver driver;
-    private TrackerFile file = TrackerFile.NONE;
+    private RuleSet file = RuleSet.NONE;
     private long now = START.toEpochMilli();
     private Uptime latest = Uptime.NONE.plus(0, now);
     private long processedUntil = now;
@@ -140,12 +141,12 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     void useFile(String yaml) throws Exception {
-        file = TrackerFile.parse(yaml, DescriptorLimits.DEFAULT);
+        file = RuleSet.parse(yaml, DescriptorLimits.DEFAULT);
         collections.update(file, Duration.ZERO);
     }
 
     void useNoFile() throws Exception {
-        file = TrackerFile.NONE;
+        file = RuleSet.NONE;
         collections.update(file, Duration.ZERO);
     }
 

@@ -1,11 +1,12 @@
 package io.hereabouts.cli.admin;
 
-import io.hereabouts.bridge.devices.DeviceMessage;
-import io.hereabouts.bridge.devices.DevicesFile;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.edgeapi.admin.RuleReport;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
@@ -90,12 +91,13 @@ public final class DevicesCommand {
                     report.rule() != null && report.missing().isEmpty());
         }
 
-        private DevicesFile read(StackSettings settings) throws InputException, InvalidSettingsException {
+        private DeviceRules read(StackSettings settings) throws InputException, InvalidSettingsException {
             Path path = Optional.ofNullable(file)
                     .or(settings.devices()::file)
                     .orElseThrow(() -> new InputException("no devices file; give --file, or set devices.file"));
             try {
-                return DevicesFile.parse(Files.readString(path), Settings.descriptorLimits(settings));
+                return RuleSet.parse(Files.readString(path), Settings.descriptorLimits(settings))
+                        .devices();
             } catch (IOException e) {
                 throw InputException.unreadable(path, e);
             } catch (InvalidDocumentException e) {

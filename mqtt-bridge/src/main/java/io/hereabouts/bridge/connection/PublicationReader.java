@@ -1,10 +1,7 @@
 package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.devices.DeviceMessage;
 import io.hereabouts.bridge.devices.Devices;
-import io.hereabouts.bridge.devices.DevicesFile;
-import io.hereabouts.bridge.devices.PublishRule;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.publish.PublishRules;
@@ -16,6 +13,9 @@ import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.text.Sha256;
+import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.ReportedLocation;
@@ -119,7 +119,7 @@ final class PublicationReader {
      * unless the client has a grant to publish to the topic name.
      */
     private PublishRule.@Nullable Match matchRule(Client client, ApplicationMessage message) {
-        DevicesFile file = devices.current();
+        DeviceRules file = devices.current();
         if (file.publish().isEmpty()
                 || !client.acl()
                         .map(acl -> acl.hasPublishGrantOn(message.topic()))

@@ -2,6 +2,8 @@ package io.hereabouts.bridge.devices;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +15,7 @@ import java.util.function.Consumer;
 /** Provides the devices file of an edge, and reloads the file when it changes. Thread-safe. */
 public final class Devices implements AutoCloseable {
 
-    private final Optional<WatchedFile<DevicesFile>> file;
+    private final Optional<WatchedFile<DeviceRules>> file;
 
     /**
      * Reads the devices file, if {@code devices.file} is set, and starts watching it for changes.
@@ -28,13 +30,14 @@ public final class Devices implements AutoCloseable {
                         path, config.settings().security().reload(), config.descriptors(), metrics::devicesReload));
     }
 
-    private static WatchedFile<DevicesFile> watch(
+    private static WatchedFile<DeviceRules> watch(
             Path file, Duration reload, DescriptorLimits limits, Consumer<String> counter) {
         return new WatchedFile<>(
                 "devices.file",
                 file,
                 reload,
-                bytes -> DevicesFile.parse(new String(bytes, StandardCharsets.UTF_8), limits),
+                bytes -> RuleSet.parse(new String(bytes, StandardCharsets.UTF_8), limits)
+                        .devices(),
                 counter);
     }
 
@@ -48,8 +51,8 @@ public final class Devices implements AutoCloseable {
     }
 
     /** Returns the contents of the last valid version of the file, or empty contents if no file is configured. */
-    public DevicesFile current() {
-        return file.isPresent() ? file.get().content() : DevicesFile.NONE;
+    public DeviceRules current() {
+        return file.isPresent() ? file.get().content() : DeviceRules.NONE;
     }
 
     /**

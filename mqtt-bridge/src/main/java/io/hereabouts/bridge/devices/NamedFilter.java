@@ -5,6 +5,7 @@ import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.util.List;
@@ -25,7 +26,7 @@ public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named)
      * @param subscribed begins with {@link TopicName#NAMED}
      * @throws IllegalArgumentException if the name or event is unknown, or no valid topic filter follows
      */
-    public static NamedFilter parse(TopicFilter subscribed, DevicesFile file) {
+    public static NamedFilter parse(TopicFilter subscribed, DeviceRules file) {
         String[] levels = subscribed.value().substring(TopicName.NAMED.length()).split("/", 2);
         ConstraintParser.Valid valid = file.subscriptions().get(levels[0]);
         if (valid == null) {

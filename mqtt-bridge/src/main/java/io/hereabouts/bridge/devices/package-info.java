@@ -1,7 +1,5 @@
 /**
- * The devices file, for clients that cannot send user properties. Its publish rules derive the entity and the location
- * from a message, and its named subscriptions select a constraint by a topic prefix. Start reading at
- * {@code DevicesFile}.
+ * Applies the rules for clients that cannot send user properties to this edge. Start reading at {@code Devices}.
  */
 @NullMarked
 package io.hereabouts.bridge.devices;

@@ -2,7 +2,6 @@ package io.hereabouts.bridge.diagnostics;
 
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Outboxes;
-import io.hereabouts.bridge.devices.DeviceMessage;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Futures;
@@ -19,6 +18,7 @@ import io.hereabouts.edgeapi.admin.SubscriptionChecks;
 import io.hereabouts.edgeapi.admin.SubscriptionInfo;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.runtime.kafka.EntityPoints;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -37,7 +37,7 @@ class DependencyRulesTest {
             .layer("processes")
             .definedBy(PROCESSES)
             .layer("libraries")
-            .definedBy("io.hereabouts.(model|schemas|runtime|world|edgeapi)..")
+            .definedBy("io.hereabouts.(model|schemas|runtime|world|edgeapi|rules)..")
             .whereLayer("perf")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("testkit")

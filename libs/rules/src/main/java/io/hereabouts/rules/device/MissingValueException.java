@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.devices;
+package io.hereabouts.rules.device;
 
 /**
  * Thrown when a message lacks a value that a device rule needs. That is common, so the exception has no stack trace.

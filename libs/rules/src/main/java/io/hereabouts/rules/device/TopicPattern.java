@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.devices;
+package io.hereabouts.rules.device;
 
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;

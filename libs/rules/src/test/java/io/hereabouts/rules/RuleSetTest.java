@@ -1,17 +1,18 @@
-package io.hereabouts.tracker;
+package io.hereabouts.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import org.junit.jupiter.api.Test;
 
-class TrackerFileTest {
+class RuleSetTest {
 
     @Test
     void shouldDetectEnterAndExitOnAllTopicsByDefault() throws Exception {
-        TrackerFile.CollectionRule rule = TrackerFile.parse(
+        CollectionRule rule = RuleSet.parse(
                         "collections: {zones: {geofences: {stages: [{categories: [zone]}]}}}", DescriptorLimits.DEFAULT)
                 .collections()
                 .get(0);
@@ -39,7 +40,7 @@ class TrackerFileTest {
                   events: {topic: '$hereabouts/#'}
                 """;
 
-        assertThatThrownBy(() -> TrackerFile.parse(yaml, DescriptorLimits.DEFAULT))
+        assertThatThrownBy(() -> RuleSet.parse(yaml, DescriptorLimits.DEFAULT))
                 .isInstanceOf(InvalidDocumentException.class)
                 .hasMessageContainingAll(
                         "line 2: collections.a/b: expected a name",

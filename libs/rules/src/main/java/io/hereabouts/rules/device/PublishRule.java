@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.devices;
+package io.hereabouts.rules.device;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Template;

@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.devices;
+package io.hereabouts.rules.device;
 
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.code_intelligence.jazzer.mutation.annotation.NotNull;
 import com.code_intelligence.jazzer.mutation.annotation.WithLength;
 import com.code_intelligence.jazzer.mutation.annotation.WithUtf8Length;
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.testkit.fuzz.InputLimits;
@@ -70,9 +71,9 @@ class DeviceRulesFuzzTest {
             @NotNull @WithUtf8Length(max = 65_535) String topic,
             byte @NotNull @WithLength(max = MAX_PAYLOAD) [] payload) {
         LIMITS.check(() -> {
-            DevicesFile rules;
+            DeviceRules rules;
             try {
-                rules = DevicesFile.parse(file, DescriptorLimits.DEFAULT);
+                rules = RuleSet.parse(file, DescriptorLimits.DEFAULT).devices();
             } catch (InvalidDocumentException refused) {
                 return;
             }

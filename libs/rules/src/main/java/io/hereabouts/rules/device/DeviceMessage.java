@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.devices;
+package io.hereabouts.rules.device;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonPointer;

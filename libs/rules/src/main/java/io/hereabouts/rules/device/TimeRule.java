@@ -1,4 +1,4 @@
-package io.hereabouts.bridge.devices;
+package io.hereabouts.rules.device;
 
 import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.runtime.settings.StrictObject;

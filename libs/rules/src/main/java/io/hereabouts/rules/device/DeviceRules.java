@@ -1,10 +1,9 @@
-package io.hereabouts.bridge.devices;
+package io.hereabouts.rules.device;
 
 import io.hereabouts.edgeapi.admin.RuleReport;
 import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Timestamps;
-import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.ReportedLocation;
@@ -23,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param subscriptions the named subscriptions, by name. A name is one topic level, and is also used as the
  *     subscription's {@code neighborhood-id} or {@code geofence-id}.
  */
-public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParser.Valid> subscriptions) {
+public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParser.Valid> subscriptions) {
 
     /** The empty contents, for an edge without a devices file. */
-    public static final DevicesFile NONE = new DevicesFile(List.of(), Map.of());
+    public static final DeviceRules NONE = new DeviceRules(List.of(), Map.of());
 
     /**
      * The keys of a named subscription in the file. They are the user property names without
@@ -34,27 +33,20 @@ public record DevicesFile(List<PublishRule> publish, Map<String, ConstraintParse
      */
     private static final UserPropertyNames KEYS = UserPropertyNames.DEFAULT;
 
-    public DevicesFile {
+    public DeviceRules {
         publish = List.copyOf(publish);
         subscriptions = Map.copyOf(subscriptions);
     }
 
-    /**
-     * Parses the YAML text of a devices file.
-     *
-     * @throws InvalidDocumentException listing the line and the reason of every problem
-     */
-    public static DevicesFile parse(String yaml, DescriptorLimits limits) throws InvalidDocumentException {
+    /** Reads the keys {@code publish} and {@code subscriptions}. Problems are recorded in the document. */
+    public static DeviceRules read(StrictObject document, DescriptorLimits limits) {
         ConstraintParser parser = new ConstraintParser(limits, KEYS);
-        return StrictObject.readYaml(yaml, "'publish' or 'subscriptions'", file -> {
-            List<PublishRule> rules =
-                    file.list("publish").stream().map(PublishRule::new).toList();
-            Map<String, ConstraintParser.Valid> named = new HashMap<>();
-            file.objectsByName("subscriptions").forEach((name, written) -> subscription(name, written, parser)
-                    .ifPresent(valid -> named.put(name, valid)));
-            file.refuseUnknownKeys();
-            return new DevicesFile(rules, named);
-        });
+        List<PublishRule> rules =
+                document.list("publish").stream().map(PublishRule::new).toList();
+        Map<String, ConstraintParser.Valid> named = new HashMap<>();
+        document.objectsByName("subscriptions").forEach((name, written) -> subscription(name, written, parser)
+                .ifPresent(valid -> named.put(name, valid)));
+        return new DeviceRules(rules, named);
     }
 
     private static Optional<ConstraintParser.Valid> subscription(

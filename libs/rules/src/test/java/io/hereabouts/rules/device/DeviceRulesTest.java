@@ -1,10 +1,11 @@
-package io.hereabouts.bridge.devices;
+package io.hereabouts.rules.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.edgeapi.admin.RuleReport;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.nio.charset.StandardCharsets;
@@ -19,17 +20,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class DevicesFileTest {
+class DeviceRulesTest {
 
     private static final String LOCATED = "publish: [{topic: t, location: {lon: /x, lat: /y, time: /t, accuracy: /a}}]";
 
     private static RuleReport report(String yaml, String topic, String payload) throws InvalidDocumentException {
-        return DevicesFile.parse(yaml, DescriptorLimits.DEFAULT)
+        return RuleSet.parse(yaml, DescriptorLimits.DEFAULT)
+                .devices()
                 .report(new DeviceMessage(topic, StandardCharsets.UTF_8.encode(payload), "c1", "ann", 0));
     }
 
     private static RuleReport example(String topic, String payload) throws Exception {
-        return report(Files.readString(Path.of("../docs/examples/devices.yaml")), topic, payload);
+        return report(Files.readString(Path.of("../../docs/examples/devices.yaml")), topic, payload);
     }
 
     @ParameterizedTest
@@ -211,9 +213,10 @@ class DevicesFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"2024-10-27T00:30:00Z", "2024-10-27T01:30:00Z"})
     void shouldResolveALocalTimeThatComesTwiceByItsArrival(Instant sent) throws Exception {
-        DevicesFile file = DevicesFile.parse(
-                "publish: [{topic: t, location: {lon: 1, lat: 2, time: text, time-zone: Europe/Berlin}}]",
-                DescriptorLimits.DEFAULT);
+        DeviceRules file = RuleSet.parse(
+                        "publish: [{topic: t, location: {lon: 1, lat: 2, time: text, time-zone: Europe/Berlin}}]",
+                        DescriptorLimits.DEFAULT)
+                .devices();
         DeviceMessage message = new DeviceMessage(
                 "t", StandardCharsets.UTF_8.encode("2024-10-27 02:30:00"), "", "", sent.toEpochMilli() + 5_000);
 

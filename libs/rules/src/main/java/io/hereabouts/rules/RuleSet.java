@@ -1,0 +1,49 @@
+package io.hereabouts.rules;
+
+import io.hereabouts.model.text.Sha256;
+import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.rules.event.SilenceRule;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * A valid document of rules. Immutable.
+ *
+ * @param digest a hash of the document's keys and values, which ignores comments and white space
+ */
+public record RuleSet(
+        String digest, DeviceRules devices, List<CollectionRule> collections, List<SilenceRule> silenceRules) {
+    /** The rules of a system that has never been given any. */
+    public static final RuleSet NONE = new RuleSet("none", DeviceRules.NONE, List.of(), List.of());
+
+    /**
+     * Parses and validates a document in YAML or JSON.
+     *
+     * @throws InvalidDocumentException with the line and the reason of each error
+     */
+    public static RuleSet parse(String yaml, DescriptorLimits limits) throws InvalidDocumentException {
+        DescriptorParser parser = new DescriptorParser(limits);
+        return StrictObject.readYaml(yaml, "keys such as 'publish' or 'collections'", document -> {
+            RuleSet rules = new RuleSet(
+                    Sha256.shortHex(document.json()),
+                    DeviceRules.read(document, limits),
+                    named(document, "collections", (name, entry) -> CollectionRule.read(name, entry, parser)),
+                    named(document, "silence", SilenceRule::read));
+            document.refuseUnknownKeys();
+            return rules;
+        });
+    }
+
+    private static <T> List<T> named(
+            StrictObject document, String key, BiFunction<String, StrictObject, Optional<T>> reader) {
+        return document.objectsByName(key).entrySet().stream()
+                .flatMap(entry -> reader.apply(entry.getKey(), entry.getValue()).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,43 @@
+package io.hereabouts.rules.event;
+
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.runtime.settings.StrictObject;
+import java.util.regex.Pattern;
+
+/** Reads the names and keys that the rules for events have in common. */
+final class RuleKeys {
+    /**
+     * The valid names of collections and silence rules. A name becomes one level of the topic names of events, so it
+     * must not contain a slash or a wildcard.
+     */
+    private static final Pattern NAME = Pattern.compile("[^/+#\\p{C}]{1,128}");
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,20})?");
+    private static final TopicFilter ALL_TOPICS = TopicFilter.parse("#");
+
+    private RuleKeys() {}
+
+    static void checkName(String name, StrictObject entry) {
+        if (!NAME.matcher(name).matches()) {
+            entry.problem("", "expected a name of at most 128 characters, without '/', '+' and '#'");
+        }
+    }
+
+    static TopicFilter topic(StrictObject entry) {
+        return entry.parsed("topic", text -> {
+                    if (text.startsWith("$")) {
+                        throw new IllegalArgumentException("begins with '$', but devices cannot publish there");
+                    }
+                    return TopicFilter.parse(text);
+                })
+                .orElse(ALL_TOPICS);
+    }
+
+    static double number(String text, int min, String unit) {
+        if (!NUMBER.matcher(text).matches() || Double.parseDouble(text) < min) {
+            throw new IllegalArgumentException(
+                    "is '" + text + "', expected " + unit + " from " + min + " to 999999999");
+        }
+        return Double.parseDouble(text);
+    }
+}
