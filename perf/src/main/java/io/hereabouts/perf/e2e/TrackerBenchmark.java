@@ -26,7 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -39,25 +41,34 @@ import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.GeometryFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
- * The command {@code perf e2e tracker}. It compares a geofence collection with {@code detect} subscriptions and with a
- * larger collection, and measures how much the tracker slows down ordinary deliveries.
- *
- * <p>There are three stacks: one without a tracker, and one for each size of the collection. They take turns, so that
- * each ratio comes from rounds that are close in time.
+ * The command {@code perf e2e tracker}. Each case starts stacks of its own for a candidate and its baselines. These
+ * stacks take turns, so that each ratio comes from rounds that are close in time.
  */
 @Command(
         name = "tracker",
         description = {
             "Measures the throughput of the tracker.",
-            "Measures fixes per second with a geofence collection, and deliveries per second while the"
+            "The case collections measures fixes per second, and deliveries per second while the"
                     + " tracker runs. The baselines are the same geofences as subscriptions with detect, a smaller"
                     + " collection, and a stack without a tracker."
         },
-        footer = "hereabouts perf e2e tracker --vehicles 1000")
+        footer = "hereabouts perf e2e tracker collections --vehicles 1000")
 final class TrackerBenchmark extends Benchmark {
+
+    /** The cases, in the order in which they run. */
+    enum Case {
+        COLLECTIONS;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     private static final GeometryFactory GEOMETRIES = new GeometryFactory();
     private static final Duration TRACKER_TIMEOUT = Duration.ofMinutes(2);
@@ -82,6 +93,12 @@ final class TrackerBenchmark extends Benchmark {
                 detect: enter,exit
                 hysteresis: 0
             """;
+
+    @Parameters(
+            paramLabel = "CASE",
+            showDefaultValue = Visibility.NEVER,
+            description = "${COMPLETION-CANDIDATES}; default: all")
+    private List<Case> cases = List.of(Case.values());
 
     @Option(names = "--vehicles", description = "vehicles that send fixes in turn")
     @Range(max = 100_000)
@@ -131,45 +148,68 @@ final class TrackerBenchmark extends Benchmark {
         }
     }
 
-    private final Started started = new Started();
+    /** The stacks and the loads of the running case. */
+    private Started started = new Started();
+
     private final List<FleetLoad> loads = new ArrayList<>();
 
     @Override
+    protected Map<String, String> parameters() {
+        return Map.of("cases", commaSeparated(cases));
+    }
+
+    @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
-        try (started) {
-            Fleet fleet = new Fleet(sites, vehicles, seed);
-            Fleet largeFleet = new Fleet(manySites, vehicles, seed);
-            StackFixture untracked = started.add(StackFixture.open(new StackOptions(), progress));
-            // The load that measures deliveries has its own collection, so that the tracker also does its full work for
-            // each of that load's fixes.
-            TrackedStack small = new TrackedStack(fleet, "collection", "tracked");
-            TrackedStack large = new TrackedStack(largeFleet, "large");
-
-            Candidate detect =
-                    new Candidate("fixes, detect", 2, delivering(load(untracked, "detect", Mode.DETECT, fleet), null));
-            Candidate collection = new Candidate(
-                    "fixes, collection", 2, tracking(load(small.fixture, "collection", Mode.COLLECTION, fleet), small));
-            Candidate many = new Candidate(
-                    "fixes, large collection",
-                    1,
-                    tracking(load(large.fixture, "large", Mode.COLLECTION, largeFleet), large));
-            Candidate without = new Candidate(
-                    "deliveries without tracker", 2, delivering(load(untracked, "untracked", Mode.FIXES, fleet), null));
-            Candidate with = new Candidate(
-                    "deliveries with tracker", 2, delivering(load(small.fixture, "tracked", Mode.FIXES, fleet), small));
-            List<Candidate> candidates = List.of(detect, collection, many, without, with);
-            takeTurns(candidates);
-
-            candidates.forEach(each -> result.figure(each.measurement()));
-            loads.forEach(load -> load.invariants(result));
-            Figures figures = new Figures(result, progress);
-            figures.atLeast(0.8, "fixes, collection ÷ detect", collection.measurement(), detect.measurement());
-            figures.atLeast(0.5, "fixes, large collection ÷ collection", many.measurement(), collection.measurement());
-            figures.atLeast(0.7, "deliveries, with ÷ without tracker", with.measurement(), without.measurement());
-            result.note("aims: collection ÷ detect 2, large collection ÷ collection 0.9, with ÷ without tracker 0.9");
-        } catch (IOException | InvalidSettingsException e) {
-            throw new MeasurementException("cannot run the fleet", e);
+        for (Case each : EnumSet.copyOf(cases)) {
+            progress.line(each.toString());
+            try (Started ofCase = new Started()) {
+                started = ofCase;
+                switch (each) {
+                    case COLLECTIONS -> collections(result);
+                }
+                loads.forEach(load -> load.invariants(result));
+                loads.clear();
+            } catch (IOException | InvalidSettingsException e) {
+                throw new MeasurementException("cannot run the fleet", e);
+            }
         }
+    }
+
+    /**
+     * Compares a geofence collection with {@code detect} subscriptions and with a larger collection, and measures how
+     * much the tracker slows down ordinary deliveries.
+     */
+    private void collections(Result.Builder result)
+            throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
+        Fleet fleet = new Fleet(sites, vehicles, seed);
+        Fleet largeFleet = new Fleet(manySites, vehicles, seed);
+        StackFixture untracked = started.add(StackFixture.open(new StackOptions(), progress));
+        // The load that measures deliveries has its own collection, so that the tracker also does its full work for
+        // each of that load's fixes.
+        TrackedStack small = new TrackedStack(fleet, "collection", "tracked");
+        TrackedStack large = new TrackedStack(largeFleet, "large");
+
+        Candidate detect =
+                new Candidate("fixes, detect", 2, delivering(load(untracked, "detect", Mode.DETECT, fleet), null));
+        Candidate collection = new Candidate(
+                "fixes, collection", 2, tracking(load(small.fixture, "collection", Mode.COLLECTION, fleet), small));
+        Candidate many = new Candidate(
+                "fixes, large collection",
+                1,
+                tracking(load(large.fixture, "large", Mode.COLLECTION, largeFleet), large));
+        Candidate without = new Candidate(
+                "deliveries without tracker", 2, delivering(load(untracked, "untracked", Mode.FIXES, fleet), null));
+        Candidate with = new Candidate(
+                "deliveries with tracker", 2, delivering(load(small.fixture, "tracked", Mode.FIXES, fleet), small));
+        List<Candidate> candidates = List.of(detect, collection, many, without, with);
+        takeTurns(candidates);
+
+        candidates.forEach(each -> result.figure(each.measurement()));
+        Figures figures = new Figures(result, progress);
+        figures.atLeast(0.8, "fixes, collection ÷ detect", collection.measurement(), detect.measurement());
+        figures.atLeast(0.5, "fixes, large collection ÷ collection", many.measurement(), collection.measurement());
+        figures.atLeast(0.7, "deliveries, with ÷ without tracker", with.measurement(), without.measurement());
+        result.note("aims: collection ÷ detect 2, large collection ÷ collection 0.9, with ÷ without tracker 0.9");
     }
 
     private FleetLoad load(StackFixture stack, String name, Mode mode, Fleet fleet)
