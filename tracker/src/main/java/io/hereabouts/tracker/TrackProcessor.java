@@ -14,8 +14,8 @@ import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.tracker.TrackerMetrics.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +57,12 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private static final Duration PUNCTUATION_INTERVAL = Duration.ofSeconds(1);
 
     /**
+     * The interval at which {@link #unwritten} is checked. Together with the write interval and the commit delay, it
+     * must stay well below the two seconds within which a position counts.
+     */
+    private static final Duration WRITE_CHECK_INTERVAL = Duration.ofMillis(100);
+
+    /**
      * The time that all tasks together may spend on firing timers in each punctuation. They may spend the same time
      * again on scanning their state stores, and on forgetting entities.
      */
@@ -94,8 +100,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private TimerQueue timers;
 
     /**
-     * The entities whose last change is not yet in the Kafka topic {@code state}, with the time of that change. A
-     * punctuation writes an entity only after it has paused for a second, because its next publication may write it.
+     * The entities whose last change is not yet in the Kafka topic {@code state}, with the time of the first such
+     * change, the oldest first. A punctuation writes an entity only a second after that time, because it is cheaper if
+     * the entity's next publication writes it.
      */
     private Map<String, Long> unwritten;
 
@@ -137,10 +144,11 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             commits.prepare();
         });
         timers = new TimerQueue();
-        unwritten = new HashMap<>();
+        unwritten = new LinkedHashMap<>();
         sweepPosition = null;
         sweptEpoch = -1;
-        context.schedule(PUNCTUATION_INTERVAL, PunctuationType.WALL_CLOCK_TIME, this::punctuate);
+        context.schedule(PUNCTUATION_INTERVAL, PunctuationType.WALL_CLOCK_TIME, now -> punctuate());
+        context.schedule(WRITE_CHECK_INTERVAL, PunctuationType.WALL_CLOCK_TIME, this::writeOverdue);
     }
 
     @Override
@@ -269,7 +277,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             forward(TrackerTopology.STATE, entity, Framing.encode(track.toLatestState()), headers);
             unwritten.remove(entity);
         } else {
-            unwritten.put(entity, now);
+            unwritten.putIfAbsent(entity, now);
         }
         timers.checkBy(entity, track.nextDue(clock.latest()));
         return true;
@@ -299,18 +307,24 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         forward(TrackerTopology.STATE, entity, null);
     }
 
-    private void punctuate(long now) {
+    private void punctuate() {
         Uptime processed =
                 clock.latest().before(clock.processedUntil(context().taskId().partition()));
         long nanos = PUNCTUATION_NANOS / quota.tasks();
         store.continueForgetting(System.nanoTime() + nanos);
         sweep(processed, System.nanoTime() + nanos);
         fireTimers(processed, System.nanoTime() + nanos);
+    }
+
+    private void writeOverdue(long now) {
         List<String> due = unwritten.entrySet().stream()
-                .filter(entry -> hasIntervalPassed(entry.getValue(), now))
+                .takeWhile(entry -> hasIntervalPassed(entry.getValue(), now))
                 .map(Map.Entry::getKey)
                 .toList();
-        due.forEach(entity -> refresh(entity, store.get(entity), Uptime.NONE));
+        for (String entity : due) {
+            unwritten.remove(entity);
+            refresh(entity, store.get(entity), Uptime.NONE);
+        }
     }
 
     private void fireTimers(Uptime processed, long deadline) {
@@ -345,7 +359,6 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     /** Applies the current rules and geofences and the due timers to an entity, without a publication. */
     private void refresh(String entity, @Nullable TrackedEntity stored, Uptime processed) {
         if (stored == null) {
-            unwritten.remove(entity);
             return;
         }
         EntityTrack track = load(entity, stored);
