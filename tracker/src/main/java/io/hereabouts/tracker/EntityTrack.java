@@ -244,6 +244,11 @@ final class EntityTrack {
             }
         }
         return new EntityState(
-                lastHeard, shown == null ? live.fix() : shown.getFix(), payloads, geofences, silence.silentRules());
+                lastHeard,
+                shown == null ? live.fix() : shown.getFix(),
+                shown != null,
+                payloads,
+                geofences,
+                silence.silentRules());
     }
 }

@@ -154,6 +154,30 @@ class LatestStateTest {
     }
 
     @Test
+    void shouldWriteEachFixLittleMoreThanASecondAfterItsArrival() throws Exception {
+        tracker.pass(Duration.ofMillis(150));
+        tracker.publish("van/7", tracker.fix(1, 1));
+        tracker.publish("van/7", tracker.fix(2, 1));
+        assertThat(tracker.readStateRecords()).isEqualTo(1);
+
+        for (int i = 0; i < 22; i++) {
+            tracker.pass(Duration.ofMillis(50));
+        }
+
+        assertThat(tracker.readStateRecords()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldSayWhetherTheFixIsReplayed() throws Exception {
+        tracker.publish("van/7", tracker.replayed(1, 1, tracker.now()));
+        tracker.publish("van/7", tracker.message("status", "live"));
+        assertThat(van().getReplayed()).isTrue();
+
+        tracker.publish("van/7", tracker.fix(2, 2));
+        assertThat(van().getReplayed()).isFalse();
+    }
+
+    @Test
     void shouldAcceptOldFixesAgainAfterForgetting() throws Exception {
         tracker.publish("van/7", tracker.fix(2, 2));
         tracker.publish("van/7", tracker.message(TrackerTopics.FORGET, ""));

@@ -14,6 +14,7 @@ import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
+import io.hereabouts.runtime.state.StateFollower;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -70,7 +71,12 @@ public final class LatestState implements EntityStates, AutoCloseable {
         this.topics = topics;
         this.join = new WorldJoin(world, table);
         try {
-            this.follower = started.add(new StateFollower(kafka, topics.state(), table, metrics));
+            this.follower = started.add(new StateFollower(
+                    kafka,
+                    topics,
+                    "hereabouts-console-state",
+                    table,
+                    metrics.counter("hereabouts.console.state.bad.records")));
             this.trackers = started.add(new TrackerLag(kafka, topics));
         } catch (RuntimeException e) {
             started.close();
@@ -180,7 +186,8 @@ public final class LatestState implements EntityStates, AutoCloseable {
         if (!follower.awaitLoaded(LOAD_TIMEOUT)) {
             throw new HttpStatusException(
                     503,
-                    follower.outage()
+                    follower.notReady().stream()
+                            .findFirst()
                             .orElseGet(() -> "the console is still loading Kafka topic " + topics.state() + ", with "
                                     + follower.lag() + " records to go; try again later"));
         }
@@ -190,7 +197,7 @@ public final class LatestState implements EntityStates, AutoCloseable {
     private ObjectNode behind(List<String> warnings) throws InterruptedException {
         ObjectNode behind = JsonNodeFactory.instance.objectNode();
         Optional<ConsumerGroups.Trackers> status = trackers.status();
-        Optional<String> outage = follower.outage();
+        Optional<String> outage = follower.notReady().stream().findFirst();
         if (status.isEmpty() || outage.isPresent()) {
             warnings.add("the state may be outdated: "
                     + outage.orElse("Kafka does not answer a request for the consumer group of the trackers"));

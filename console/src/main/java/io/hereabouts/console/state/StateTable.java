@@ -3,6 +3,7 @@ package io.hereabouts.console.state;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.state.StateFollower;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.record.Framing;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The latest state of all entities in memory, indexed by id and by position. A change takes logarithmic time.
  * Thread-safe: writes are serialized by a lock, and reading the two indexes needs no lock.
  */
-public final class StateTable implements EntityStates {
+public final class StateTable implements EntityStates, StateFollower.Table {
 
     /**
      * The number of groups into which the owners of entities are hashed. Payloads are evicted from the group that uses
@@ -87,6 +88,7 @@ public final class StateTable implements EntityStates {
      * @param owner the owner of the entity; null if it has none
      * @throws UndecodableException if the value is not a valid state; the table is then unchanged
      */
+    @Override
     public synchronized void apply(EntityId id, byte @Nullable [] value, @Nullable String owner)
             throws UndecodableException {
         StateRow before = byId.get(id.value());
@@ -152,7 +154,8 @@ public final class StateTable implements EntityStates {
         }
     }
 
-    synchronized void clear() {
+    @Override
+    public synchronized void clear() {
         byId.clear();
         byPlace = PlaceIndex.EMPTY;
         payloads.forEach(Set::clear);

@@ -86,11 +86,11 @@ public final class SchemaIds {
     public static final int ENVELOPE = BASE + 25;
     public static final int STORED_ADMISSION = BASE + 26;
     public static final int BARRIER = BASE + 28;
-    public static final int ENTITY_STATE = BASE + 29;
     public static final int RELAYED_PUBLICATION = BASE + 31;
     public static final int TRACKED_ENTITY = BASE + 32;
     public static final int UPTIME_CHECKPOINT = BASE + 33;
     public static final int SESSION_CURSOR = BASE + 34;
+    public static final int ENTITY_STATE = BASE + 37;
 
     static final int TRACKED_ENTITY_WITHOUT_OWNER = BASE + 30;
 
@@ -129,6 +129,7 @@ public final class SchemaIds {
     /** The schemas, by id, that earlier releases wrote. This release only reads them. */
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
             Map.entry(BASE + 27, "session_cursor-2.0.avsc"),
+            Map.entry(BASE + 29, "entity_state-2.0.avsc"),
             Map.entry(TRACKED_ENTITY_WITHOUT_OWNER, "tracked_entity-2.0.avsc")));
 
     /** The schemas, by id, that the next release will write. This release only reads them. */

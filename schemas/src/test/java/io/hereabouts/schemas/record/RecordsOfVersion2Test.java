@@ -96,6 +96,8 @@ class RecordsOfVersion2Test {
 
         assertThat(van.getFix()).isEqualTo(PARKED);
         assertThat(van.getGeofences()).extracting(StateGeofence::getGeofence).containsExactly("site/12");
+        assertThat(EntityStateBytes.upToFix(bytesOf(EntityState.class)).getFix())
+                .isEqualTo(PARKED);
     }
 
     @Test

@@ -74,7 +74,8 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_031, 597_204_641_499_956_010L),
                         Map.entry(1_000_000_032, -8_889_033_469_111_843_542L),
                         Map.entry(1_000_000_033, 3_901_467_124_892_081_068L),
-                        Map.entry(1_000_000_034, -3_857_753_790_959_829_670L)));
+                        Map.entry(1_000_000_034, -3_857_753_790_959_829_670L),
+                        Map.entry(1_000_000_037, -4_665_551_975_930_921_813L)));
     }
 
     /** {@link Framing} needs this encoder, which Avro omits if a union is not one of null and a single other type. */

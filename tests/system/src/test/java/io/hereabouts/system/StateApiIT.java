@@ -136,6 +136,7 @@ class StateApiIT {
                 Framing.encode(new EntityState(
                         TIME + 60_000,
                         null,
+                        false,
                         List.of(new StatePayload("air", TIME + 20_000, UTF_8.encode("{\"wind\": {\"speed\": 3.5}}"))),
                         List.of(),
                         List.of())));
@@ -469,6 +470,7 @@ class StateApiIT {
         return Framing.encode(new EntityState(
                 TIME,
                 new StateFix(lon, 52.5, 5f, TIME),
+                false,
                 List.of(
                         new StatePayload("photo", TIME, null),
                         new StatePayload("binary", TIME, ByteBuffer.wrap(new byte[] {0, 1})),

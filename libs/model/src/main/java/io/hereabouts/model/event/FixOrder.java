@@ -8,7 +8,8 @@ import java.time.Duration;
  */
 public final class FixOrder {
 
-    private static final long MAX_AHEAD = Duration.ofMinutes(5).toMillis();
+    /** The milliseconds by which the time of a fix may be ahead of its arrival. */
+    public static final long MAX_AHEAD = Duration.ofMinutes(5).toMillis();
 
     /** The longest plausible time between two fixes of a device, in milliseconds. A longer one means a wrong clock. */
     static final long MAX_JUMP = Duration.ofDays(365).toMillis();

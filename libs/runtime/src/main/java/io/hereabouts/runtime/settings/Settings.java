@@ -219,6 +219,20 @@ public final class Settings {
         }
     }
 
+    /**
+     * Returns the setting {@code positions.max-age}.
+     *
+     * @throws InvalidSettingsException if it is out of range
+     */
+    public static Duration positionMaxAge(StackSettings settings) throws InvalidSettingsException {
+        Duration maxAge = settings.positions().maxAge();
+        if (maxAge.toSeconds() < 1) {
+            throw new InvalidSettingsException(
+                    List.of("positions.max-age is " + maxAge.toMillis() + " ms, expected at least 1 s"));
+        }
+        return maxAge;
+    }
+
     private static Map<String, String> prefixed(Map<String, String> settings) {
         Map<String, String> prefixed = new HashMap<>();
         settings.forEach(

@@ -47,6 +47,8 @@ public interface StackSettings {
 
     Tracker tracker();
 
+    Positions positions();
+
     World world();
 
     Http http();
@@ -468,6 +470,13 @@ public interface StackSettings {
         /** The number of stream threads in each tracker process. */
         @WithDefault("1")
         int threads();
+    }
+
+    /** The settings for the last positions of moving entities, which edges, resolvers and trackers use. */
+    interface Positions {
+        /** The time for which an entity is where its last fix says, counted from the fix's own time. */
+        @WithDefault("5m")
+        Duration maxAge();
     }
 
     /** The settings for storing the world model, which is the set of all entities. */

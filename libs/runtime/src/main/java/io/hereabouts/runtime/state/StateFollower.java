@@ -1,21 +1,25 @@
-package io.hereabouts.console.state;
+package io.hereabouts.runtime.state;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +28,39 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Reads the committed records of the Kafka topic {@code state} into a {@link StateTable}, on its own thread. Starting
- * does not wait for Kafka. An invalid record is counted and skipped. Thread-safe.
+ * Reads the committed records of the Kafka topic {@code state} into a {@link Table}, on its own thread. Starting does
+ * not wait for Kafka. An invalid record is counted and skipped. Thread-safe.
  */
-final class StateFollower implements AutoCloseable {
+public final class StateFollower implements HealthCheck, AutoCloseable {
+
+    /** A copy of the Kafka topic {@code state}, or of a part of it. Its methods run on the follower's thread. */
+    public interface Table {
+
+        /**
+         * Applies a record.
+         *
+         * @param value a framed {@code EntityState}; null for a tombstone
+         * @param owner the owner of the entity; null if it has none
+         * @throws UndecodableException if the value is not a valid state
+         */
+        void apply(EntityId id, byte @Nullable [] value, @Nullable String owner) throws UndecodableException;
+
+        /** Removes all entities, because the Kafka topic was truncated or recreated, and is now loaded again. */
+        void clear();
+
+        /** Returns the time of the oldest record that loading must read, in epoch milliseconds. */
+        default long oldestNeeded() {
+            return 0;
+        }
+
+        /** Called between two polls while the table is loaded, which is at least once a second. */
+        default void maintain() {}
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(StateFollower.class);
 
     private final String topic;
-    private final StateTable table;
+    private final Table table;
     private final Counter badRecords;
     private final TopicReader reader;
     private final TopicFollower follower;
@@ -48,39 +76,60 @@ final class StateFollower implements AutoCloseable {
      */
     private @Nullable Map<TopicPartition, Long> ends;
 
-    StateFollower(KafkaConnection kafka, String topic, StateTable table, MeterRegistry metrics) {
-        this.topic = topic;
+    /** Creates a follower that does not connect to Kafka before {@link #start}. */
+    public StateFollower(
+            KafkaConnection kafka, TopicCatalogue topics, String clientId, Table table, Counter badRecords) {
+        this.topic = topics.state();
         this.table = table;
-        this.badRecords = metrics.counter("hereabouts.console.state.bad.records");
-        this.reader = TopicReader.open(TopicReader.longPolling(kafka.committedConsumer("hereabouts-console-state")));
+        this.badRecords = badRecords;
+        this.reader = TopicReader.open(TopicReader.longPolling(kafka.committedConsumer(clientId)));
         this.follower = new TopicFollower(reader, this::poll);
     }
 
-    void start() {
+    public void start() {
         follower.start();
     }
 
     private void poll() {
         if (ends == null) {
-            reader.assign(topic).seekToBeginning(reader.consumer().assignment());
-            ends = reader.consumer().endOffsets(reader.consumer().assignment());
+            ends = seekToOldestNeeded();
         }
-        if (loaded.getCount() > 0 && reader.hasReached(ends)) {
+        if (!isLoaded() && reader.hasReached(ends)) {
             LOG.debug("Loaded Kafka topic {}", topic);
             loaded.countDown();
+        }
+        if (isLoaded()) {
+            table.maintain();
         }
         try {
             reader.poll().forEach(this::apply);
         } catch (OffsetOutOfRangeException e) {
             // The Kafka topic was truncated or recreated. No tombstones will arrive for the lost entities, so the table
             // is cleared and loaded again.
-            if (loaded.getCount() == 0) {
+            if (isLoaded()) {
                 loaded = new CountDownLatch(1);
             }
             ends = null;
             table.clear();
             throw e;
         }
+    }
+
+    /** Moves the reader to where loading begins, and returns the offsets at which loading ends. */
+    private Map<TopicPartition, Long> seekToOldestNeeded() {
+        KafkaConsumer<byte[], byte[]> consumer = reader.assign(topic).consumer();
+        reader.seekToBeginning(consumer.assignment());
+        Map<TopicPartition, Long> endOffsets = consumer.endOffsets(consumer.assignment());
+        long oldest = table.oldestNeeded();
+        if (oldest > 0) {
+            var firsts = consumer.offsetsForTimes(
+                    consumer.assignment().stream().collect(Collectors.toMap(each -> each, each -> oldest)));
+            endOffsets.forEach((partition, end) -> {
+                var first = firsts.get(partition);
+                consumer.seek(partition, first == null ? end : first.offset());
+            });
+        }
+        return endOffsets;
     }
 
     private void apply(ConsumerRecord<byte[], byte[]> record) {
@@ -103,26 +152,28 @@ final class StateFollower implements AutoCloseable {
      * Waits until the table contains all records that were in the Kafka topic when loading began. Returns false on
      * timeout.
      */
-    boolean awaitLoaded(Duration timeout) throws InterruptedException {
+    public boolean awaitLoaded(Duration timeout) throws InterruptedException {
         return loaded.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    boolean isLoaded() {
+    public boolean isLoaded() {
         return loaded.getCount() == 0;
     }
 
     /** Returns the consumer lag in records as of the last fetch, or 0 before the first fetch. */
-    long lag() {
+    public long lag() {
         double lag = ConsumerLag.of(reader.consumer().metrics(), topic);
         return Double.isNaN(lag) ? 0 : (long) lag;
     }
 
     /** Returns the reason if the Kafka topic currently cannot be read. */
-    Optional<String> outage() {
-        return follower.notReady().stream().findFirst();
+    @Override
+    public List<String> notReady() {
+        return follower.notReady();
     }
 
-    Optional<String> dead() {
+    @Override
+    public Optional<String> dead() {
         return follower.dead();
     }
 
