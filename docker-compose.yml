@@ -118,13 +118,7 @@ services:
   tracker:
     <<: *hereabouts
     command: tracker
-    environment:
-      <<: *world
-      HEREABOUTS_TRACKER_FILE: /etc/hereabouts/tracker.yaml
-    volumes:
-      # The whole directory is mounted, because a container keeps seeing the old version of a single mounted file after
-      # an editor has replaced that file.
-      - "${TRACKER_DIRECTORY:-./deploy/docker/tracker}:/etc/hereabouts:ro"
+    environment: *world
     stop_grace_period: 60s
     depends_on:
       topics:

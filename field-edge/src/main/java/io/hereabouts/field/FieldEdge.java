@@ -101,7 +101,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var run = RunId.random();
         var eventLoops = new EventLoopBarrier();
 
-        var devices = lifecycle.own(new Devices(edgeConfig, edgeMetrics));
+        var devices = Devices.ofFile(lifecycle, edgeConfig, edgeMetrics);
         this.store = new JournalStore(config.directory().resolve("journal"));
         this.thread = lifecycle.own(new JournalThread(fencing, edgeConfig, clock, store));
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());

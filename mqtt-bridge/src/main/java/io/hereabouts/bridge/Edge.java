@@ -39,6 +39,7 @@ import io.hereabouts.bridge.subscription.InterestStore;
 import io.hereabouts.bridge.subscription.InterestWriter;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.security.AccessControl;
+import io.hereabouts.rules.store.RulesFile;
 import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
@@ -94,7 +95,6 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var eventLoops = new EventLoopBarrier();
 
         // The edge joins the cluster first, because it may use its edge id only while it holds the lease.
-        var devices = lifecycle.own(new Devices(config, metrics));
         Generations initial = ClusterMember.checkTopics(config);
         Admin admin = Admin.create(config.kafka().base(config.clientId("admin")));
         lifecycle.own(() -> admin.close(Duration.ZERO));
@@ -111,6 +111,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 producers.control(),
                 initial,
                 interestWriter::isFlushed);
+        var devices = Devices.stored(lifecycle, health, config, metrics);
+        member.reportRules(devices);
         var sessionTopic = new SessionTopic(lifecycle, fencing, config, run, loop, producers.kafkaDown());
 
         // The features that write publications to Kafka, and read deliveries from it.
@@ -231,7 +233,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
     }
 
     /**
-     * Checks that the MQTT ports are free, and that the security file and the devices file are valid. These checks need
+     * Checks that the MQTT ports are free, and that the security file and {@code rules.file} are valid. These checks need
      * no Kafka, so a process can make them before it starts Kafka or waits for it.
      *
      * @throws IllegalStateException with the cause, if an edge could not start
@@ -243,7 +245,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
         settings.security()
                 .file()
                 .ifPresent(file -> AccessControl.checkFile(file, reload, new DescriptorParser(limits)));
-        settings.devices().file().ifPresent(file -> Devices.checkFile(file, reload, limits));
+        RulesFile.of(settings, limits)
+                .ifPresent(file -> file.watch(outcome -> {}).close());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.hereabouts.tracker;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.tracker.GeofenceCollection.Member;
 import io.hereabouts.world.CategoryWarning;
 import io.hereabouts.world.Footprint;
@@ -19,13 +20,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes the geofences of each collection in the tracker file from the world model, and computes them again when the
- * file or the world model changes. A collection that cannot be resolved keeps its previous geofences. Only one thread
+ * Computes the geofences of each collection from the world model, and computes them again when the
+ * rules or the world model change. A collection that cannot be resolved keeps its previous geofences. Only one thread
  * may call {@link #update}; the other methods are thread-safe.
  */
 final class CollectionResolver {
@@ -33,8 +35,8 @@ final class CollectionResolver {
     private static final Logger LOG = LoggerFactory.getLogger(CollectionResolver.class);
 
     /**
-     * The time after which a resolution that timed out is retried even if nothing has changed, because a busy machine
-     * may have caused the timeout.
+     * The time after which a resolution that exceeded a limit is retried even if nothing has changed, because a busy
+     * machine or another collection may have been the cause.
      */
     private static final long RETRY_NANOS = Duration.ofMinutes(2).toNanos();
 
@@ -44,9 +46,11 @@ final class CollectionResolver {
      * @param footprint the part of the world model on which the outcome depends
      * @param endedAt the {@link System#nanoTime} at which the attempt ended
      */
-    private record Attempt(CollectionRule rule, Footprint footprint, long endedAt, boolean timedOut) {}
+    private record Attempt(CollectionRule rule, Footprint footprint, long endedAt, boolean isRetried) {}
 
     private final WorldModel world;
+    private final int maxGeofences;
+    private final Predicate<RuleSet> isSuperseded;
     private final Map<String, Attempt> attempts = new HashMap<>();
 
     /** The error message of each collection whose last resolution failed, keyed by the name of the collection. */
@@ -61,12 +65,18 @@ final class CollectionResolver {
     private long worldVersion = -1;
     private volatile @Nullable Rules rules;
 
-    CollectionResolver(WorldModel world) {
+    /**
+     * @param maxGeofences the maximum number of geofences in all collections together, which bounds their memory
+     * @param isSuperseded tests whether newer rules have arrived, so that no more time is spent on the given ones
+     */
+    CollectionResolver(WorldModel world, int maxGeofences, Predicate<RuleSet> isSuperseded) {
         this.world = world;
+        this.maxGeofences = maxGeofences;
+        this.isSuperseded = isSuperseded;
     }
 
     /**
-     * Returns the tracker file with the current geofences of its collections. {@link #update} must have succeeded at
+     * Returns the rules with the current geofences of their collections. {@link #update} must have succeeded at
      * least once.
      */
     Rules rules() {
@@ -78,24 +88,25 @@ final class CollectionResolver {
         return failures.containsKey(collection);
     }
 
-    /** Returns one message for each collection that cannot be resolved, or that has a warning about its geofences. */
-    List<String> problems() {
+    /** Returns a problem for each collection that cannot be resolved, or that has a warning about its geofences. */
+    List<RuleProblem> problems() {
         Map<String, String> byName = new TreeMap<>(warnings);
         byName.values().removeIf(String::isEmpty);
         failures.forEach((name, reason) -> byName.put(name, "cannot be resolved: " + reason));
         return byName.entrySet().stream()
-                .map(each -> "collection " + each.getKey() + " " + each.getValue())
+                .map(each -> new RuleProblem("collections", each.getKey(), each.getValue()))
                 .toList();
     }
 
     /**
      * Resolves the collections that are new or are affected by a change, and updates {@link #rules}.
      *
-     * @param wait the maximum time to wait for a change of the world model if the file is unchanged
+     * @param wait the maximum time to wait for a change of the world model if the rules are unchanged
+     * @return false if nothing was updated, because these rules were superseded meanwhile
      * @throws WorldUnavailableException if the world model cannot be read. The rules then stay unchanged, and the next
      *     call tries again.
      */
-    void update(RuleSet file, Duration wait) throws WorldUnavailableException, InterruptedException {
+    boolean update(RuleSet file, Duration wait) throws WorldUnavailableException, InterruptedException {
         Rules before = rules;
         boolean isNewFile = before == null || !before.file().equals(file);
         if (worldVersion < 0) {
@@ -105,10 +116,21 @@ final class CollectionResolver {
         Map<String, GeofenceCollection> collections = new HashMap<>();
         Map<String, Attempt> attempted = new HashMap<>();
         boolean hasChanged = isNewFile;
+        int geofences = file.collections().stream()
+                .mapToInt(
+                        rule -> before == null ? 0 : sizeOf(before.collections().get(rule.name())))
+                .sum();
         for (CollectionRule rule : file.collections()) {
             GeofenceCollection last =
                     before == null ? null : before.collections().get(rule.name());
-            GeofenceCollection next = isOutdated(rule, changes) ? resolve(rule, last, attempted) : last;
+            GeofenceCollection next = last;
+            if (isOutdated(rule, changes)) {
+                if (isSuperseded.test(file)) {
+                    return false;
+                }
+                next = resolve(rule, last, maxGeofences - (geofences - sizeOf(last)), attempted);
+                geofences += sizeOf(next) - sizeOf(last);
+            }
             if (next != null) {
                 collections.put(rule.name(), next);
                 hasChanged |= next != last;
@@ -121,25 +143,38 @@ final class CollectionResolver {
                 .forEach(byName -> byName.keySet().removeIf(name -> !next.definesCollection(name)));
         changes.forEach(change -> worldVersion = change.version());
         rules = next;
+        return true;
+    }
+
+    private static int sizeOf(@Nullable GeofenceCollection collection) {
+        return collection == null ? 0 : collection.size();
     }
 
     private boolean isOutdated(CollectionRule rule, List<WorldChange> changes) {
         Attempt last = attempts.get(rule.name());
         return last == null
                 || !last.rule.equals(rule)
-                || (last.timedOut && System.nanoTime() - last.endedAt > RETRY_NANOS)
+                || (last.isRetried && System.nanoTime() - last.endedAt > RETRY_NANOS)
                 || changes.stream().anyMatch(last.footprint::isTouchedBy);
     }
 
-    /** Returns the collection with its current members, or {@code last} if the collection cannot be resolved. */
+    /**
+     * Returns the collection with its current members, or {@code last} if the collection cannot be resolved.
+     *
+     * @param free the number of geofences that the other collections leave to this one
+     */
     private @Nullable GeofenceCollection resolve(
-            CollectionRule rule, @Nullable GeofenceCollection last, Map<String, Attempt> attempted)
+            CollectionRule rule, @Nullable GeofenceCollection last, int free, Map<String, Attempt> attempted)
             throws WorldUnavailableException {
         try {
             Resolution resolution = world.resolve(rule.geofences());
+            if (resolution.selected().size() > free) {
+                throw UnresolvableException.tooManyTogether(
+                        resolution.selected().size(), free);
+            }
             GeofenceCollection resolved = load(rule, resolution);
             attempted.put(
-                    rule.name(), new Attempt(rule, resolution.footprint(), System.nanoTime(), /* timedOut= */ false));
+                    rule.name(), new Attempt(rule, resolution.footprint(), System.nanoTime(), /* isRetried= */ false));
             if (failures.remove(rule.name()) != null) {
                 LOG.warn("Collection {} is resolved again, and has {} geofences", rule.name(), resolved.size());
             } else {
@@ -153,7 +188,8 @@ final class CollectionResolver {
                             rule,
                             Footprint.unknown(rule.geofences()),
                             System.nanoTime(),
-                            e.reason() == UnresolvableException.Reason.TOO_SLOW));
+                            e.reason() == UnresolvableException.Reason.TOO_SLOW
+                                    || e.reason() == UnresolvableException.Reason.TOO_MANY_ENTITIES));
             String reason = String.valueOf(e.getMessage());
             if (!reason.equals(failures.put(rule.name(), reason))) {
                 LOG.error(

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
@@ -47,7 +46,6 @@ final class EventForwarder implements TopicFollower.Task {
     private final TopicCatalogue topics;
     private final TopicReader reader;
     private final Supplier<TrackerStatus> status;
-    private final FileComparison files;
     private final TrackerMetrics metrics;
     private List<ConsumerRecord<byte[], byte[]>> unsent = List.of();
     private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
@@ -64,9 +62,6 @@ final class EventForwarder implements TopicFollower.Task {
         this.reader = reader;
         this.status = status;
         this.metrics = metrics;
-        this.files = new FileComparison(() -> TrackerStatus.of(reader.consumer()
-                .committed(Set.copyOf(reader.partitionsOf(topics.events())))
-                .values()));
     }
 
     /** Starts forwarding events on a background thread, which runs until the returned follower is closed. */
@@ -94,7 +89,6 @@ final class EventForwarder implements TopicFollower.Task {
             unsent = List.of();
         }
         commit();
-        files.compareIfDue(System.nanoTime());
     }
 
     /**

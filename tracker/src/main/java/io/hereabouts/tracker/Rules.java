@@ -7,16 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tracker file together with the geofences of its collections, as they apply at one moment. Immutable.
+ * The rules together with the geofences of their collections, as they apply at one moment. Immutable.
  *
- * @param collections the resolved collections by name. A collection of the file is missing until it has been resolved
+ * @param collections the resolved collections by name. A collection is missing until it has been resolved
  *     once.
- * @param epoch a number that increases with each change that can affect stored entities: a new file, or a change of
+ * @param epoch a number that increases with each change that can affect stored entities: new rules, or a change of
  *     a collection's geofences
  */
 record Rules(RuleSet file, Map<String, GeofenceCollection> collections, long epoch) {
 
-    /** Returns whether the tracker file defines a collection with this name, even if it has not been resolved yet. */
+    /** Returns whether the rules define a collection with this name, even if it has not been resolved yet. */
     boolean definesCollection(String name) {
         for (CollectionRule rule : file.collections()) {
             if (rule.name().equals(name)) {
@@ -27,14 +27,14 @@ record Rules(RuleSet file, Map<String, GeofenceCollection> collections, long epo
     }
 
     /**
-     * Returns whether a tracker file is configured. Without one, the tracker keeps the stored visits and timers,
-     * because a forgotten setting must not cause an event for every parked vehicle.
+     * Returns whether any rules are stored. Without them, the tracker keeps the stored visits and timers, because an
+     * upgrade or a lost Kafka topic must not cause an event for every parked vehicle.
      */
     boolean hasFile() {
         return !file.equals(RuleSet.NONE);
     }
 
-    /** Returns whether a collection was removed from the tracker file, so that the visits to its geofences must end. */
+    /** Returns whether a collection was removed from the rules, so that the visits to its geofences must end. */
     boolean hasRemoved(String collection) {
         return hasFile() && !definesCollection(collection);
     }

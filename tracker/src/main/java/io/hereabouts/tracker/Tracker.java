@@ -1,18 +1,21 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.store.RulesFollower;
+import io.hereabouts.rules.store.RulesInUse;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -39,57 +42,75 @@ public final class Tracker implements HealthCheck, AutoCloseable {
 
     private final Started started = new Started();
     private final TrackerMetrics metrics;
-    private final Optional<WatchedFile<RuleSet>> file;
+    private final RulesFollower stored;
     private final CollectionResolver collections;
     private final StreamsSupervisor streams;
     private final TopicFollower forwarder;
+    private final String process = ManagementFactory.getRuntimeMXBean().getName();
+
+    /** Opens when the tracker has tried to resolve each collection once. */
+    private final CountDownLatch resolved = new CountDownLatch(1);
+
+    /** The version of the rules that the tasks use, which lags behind {@link #stored} while collections are resolved. */
+    private volatile long version;
+
     private volatile @Nullable String death;
 
     /** The last result of {@link EntityQuota#refusal}. */
     private volatile Optional<String> full = Optional.empty();
 
     private Tracker(TrackerConfig config, WorldModel world, MeterRegistry registry)
-            throws WorldUnavailableException, InterruptedException, TimeoutException {
+            throws InterruptedException, TimeoutException {
         this.metrics = new TrackerMetrics(registry);
-        this.collections = new CollectionResolver(world);
         try {
-            this.file = config.watchFile(outcome -> metrics.reloads(outcome).increment())
-                    .map(started::add);
-            updateCollections();
+            this.stored = started.add(new RulesFollower(
+                    config.kafka(),
+                    "hereabouts-tracker-rules",
+                    config.topics(),
+                    config.descriptors(),
+                    outcome -> metrics.reloads(outcome).increment()));
+            this.collections = new CollectionResolver(world, config.maxGeofences(), this::isSuperseded);
             this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
             this.streams = started.add(new StreamsSupervisor(config, collections::rules, metrics));
             metrics.gauge("full", () -> full.isPresent() ? 1 : 0);
-            streams.reconcile();
-        } catch (WorldUnavailableException | InterruptedException | TimeoutException | RuntimeException e) {
+        } catch (InterruptedException | TimeoutException | RuntimeException e) {
             started.close();
             throw e;
         }
         repeat("hereabouts-tracker-collections", this::updateCollections);
         repeat("hereabouts-tracker-supervisor", () -> {
-            TimeUnit.MILLISECONDS.sleep(INTERVAL.toMillis());
+            // A backlog that is processed before the collections are resolved would lose its events.
+            resolved.await();
             streams.reconcile();
             streams.quota().ifPresent(this::review);
+            TimeUnit.MILLISECONDS.sleep(INTERVAL.toMillis());
         });
     }
 
     /**
-     * Resolves the geofence collections, and starts the tracker. Returns before the tracker has restored its state; see
-     * {@link #notReady}.
+     * Reads the rules, and starts the tracker. Returns before the tracker has resolved its collections and restored its
+     * state; see {@link #notReady}.
      *
      * @param world must stay open until the tracker is closed
-     * @throws IllegalStateException if the tracker file is invalid; the message has the line and reason of each error
-     * @throws WorldUnavailableException if the world model cannot be read
      * @throws TimeoutException if Kafka does not answer
      * @throws KafkaException if a Kafka client cannot be created
      */
     public static Tracker launch(TrackerConfig config, WorldModel world, MeterRegistry registry)
-            throws WorldUnavailableException, InterruptedException, TimeoutException {
+            throws InterruptedException, TimeoutException {
         return new Tracker(config, world, registry);
     }
 
     private void updateCollections() throws WorldUnavailableException, InterruptedException {
-        collections.update(file.map(WatchedFile::content).orElse(RuleSet.NONE), INTERVAL);
-        metrics.collections(collections::rules, collections::isStale);
+        RulesInUse wanted = stored.current();
+        if (collections.update(wanted.rules(), INTERVAL)) {
+            version = wanted.version().number();
+            metrics.collections(collections::rules, collections::isStale);
+            resolved.countDown();
+        }
+    }
+
+    private boolean isSuperseded(RuleSet rules) {
+        return !rules.equals(stored.current().rules());
     }
 
     /** Logs when the tracker begins to ignore new entities, and when it accepts them again. */
@@ -102,12 +123,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     }
 
     private TrackerStatus status() {
-        Stream<String> refusal =
-                file.flatMap(WatchedFile::refusal).stream().map(why -> "tracker.file is refused: " + why);
-        return new TrackerStatus(
-                collections.rules().file().digest(),
-                full,
-                Stream.concat(refusal, collections.problems().stream()).toList());
+        return new TrackerStatus(process, version, stored.current().refusal(), full, collections.problems());
     }
 
     /** Repeats a step on a thread of its own until the tracker is closed. */
@@ -146,15 +162,19 @@ public final class Tracker implements HealthCheck, AutoCloseable {
 
     @Override
     public Optional<String> dead() {
-        return Optional.ofNullable(death).or(streams::dead).or(forwarder::dead);
+        return Optional.ofNullable(death).or(streams::dead).or(forwarder::dead).or(stored::dead);
     }
 
     /**
-     * Reports the tracker as not ready while it joins its consumer group, restores its state, or cannot reach Kafka.
+     * Reports the tracker as not ready while it resolves its first collections, joins its consumer group, restores its state, or cannot reach Kafka.
      */
     @Override
     public List<String> notReady() {
-        return Stream.concat(streams.notReady().stream(), forwarder.notReady().stream())
+        if (resolved.getCount() > 0) {
+            return List.of("is resolving the geofences of its collections");
+        }
+        return Stream.<HealthCheck>of(streams, forwarder, stored)
+                .flatMap(part -> part.notReady().stream())
                 .toList();
     }
 

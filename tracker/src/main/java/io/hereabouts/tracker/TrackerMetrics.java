@@ -77,7 +77,7 @@ final class TrackerMetrics {
     }
 
     /**
-     * Returns the counter of the reloads of the tracker file that had an outcome.
+     * Returns the counter of the versions of the rules that had an outcome.
      *
      * @param outcome {@code applied} or {@code refused}
      */

@@ -293,7 +293,8 @@ class CollectionEventsTest {
         tracker.useFile(FILE.replace("[tier]", "[name, teir]"));
 
         assertThat(tracker.collections.problems())
-                .containsExactly("collection customers copies the property 'teir', which none of its geofences has");
+                .map(Object::toString)
+                .containsExactly("collections.customers copies the property 'teir', which none of its geofences has");
     }
 
     @Test

@@ -14,7 +14,7 @@ class EdgeUptimeTest {
 
     private void heartbeats(String edge, String run, int... seconds) {
         for (int second : seconds) {
-            uptime.onHeartbeat(EdgeId.of(edge), new Lease(run, "host", "host:9400", 1, 1, 0, second * 1_000L));
+            uptime.onHeartbeat(EdgeId.of(edge), new Lease(run, "host", "host:9400", 1, 1, 0, "", 0, second * 1_000L));
         }
     }
 
@@ -78,7 +78,7 @@ class EdgeUptimeTest {
 
     @Test
     void shouldNotCountTheTimeInWhichAnEdgeStarts() {
-        uptime.onHeartbeat(EdgeId.of("east"), new Lease("first", "host", "", 1, 1, 0, 90_000));
+        uptime.onHeartbeat(EdgeId.of("east"), new Lease("first", "host", "", 1, 1, 0, "", 0, 90_000));
         heartbeats("east", "first", 100, 110);
 
         assertThat(periods()).containsExactly("100-110");

@@ -56,11 +56,12 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     static final Instant START = Instant.parse("2026-05-04T10:00:00Z");
     static final Duration RETENTION = Duration.ofDays(30);
     static final int MAX_ENTITIES = 2_000;
+    static final int MAX_GEOFENCES = 100_000;
 
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
 
     final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
-    final CollectionResolver collections = new CollectionResolver(world);
+    final CollectionResolver collections = new CollectionResolver(world, MAX_GEOFENCES, rules -> false);
     final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
 
     private final Path directory;

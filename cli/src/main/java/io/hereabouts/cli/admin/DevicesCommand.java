@@ -1,5 +1,7 @@
 package io.hereabouts.cli.admin;
 
+import io.hereabouts.cli.common.Connections;
+import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.edgeapi.admin.RuleReport;
@@ -7,6 +9,8 @@ import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.rules.store.RulesStore;
+import io.hereabouts.rules.store.RulesVersion;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
@@ -27,18 +31,18 @@ import picocli.CommandLine.Parameters;
         name = "devices",
         description = "Tests the rules for devices without user properties.",
         subcommands = DevicesCommand.Try.class,
-        footer = "hereabouts devices try -f devices.yaml gps/7 '{\"lon\": 13.4, \"lat\": 52.5}'")
+        footer = "hereabouts devices try -f rules.yaml gps/7 '{\"lon\": 13.4, \"lat\": 52.5}'")
 public final class DevicesCommand {
 
     @Command(
             name = "try",
             description = {
-                "Applies the devices file to one message.",
-                "Prints the rule that matches, and the entity and location that the rule extracts. No edge"
-                        + " has to be running. See docs/guides/devices.md.",
+                "Applies the publish rules to one message.",
+                "Prints the rule that matches, and the entity and location that the rule extracts. With"
+                        + " --file, nothing has to be running. See docs/guides/devices.md.",
                 "The exit code is 0 if a rule matches and finds all its values, and 1 otherwise."
             },
-            footer = "hereabouts devices try -f devices.yaml gps/7 '{\"lon\": 13.4, \"lat\": 52.5}'")
+            footer = "hereabouts devices try -f rules.yaml gps/7 '{\"lon\": 13.4, \"lat\": 52.5}'")
     static final class Try implements Callable<Integer> {
 
         @Parameters(index = "0", paramLabel = "TOPIC", description = "topic name of the message")
@@ -54,7 +58,8 @@ public final class DevicesCommand {
         @Option(
                 names = {"-f", "--file"},
                 paramLabel = "FILE",
-                description = "the devices file; default: the setting devices.file")
+                description =
+                        "a file with rules; default: the setting rules.file, or else the rules that are stored in Kafka")
         private @Nullable Path file;
 
         @Option(
@@ -76,7 +81,7 @@ public final class DevicesCommand {
         private Findings findings;
 
         @Override
-        public Integer call() throws InputException, InvalidSettingsException {
+        public Integer call() throws InputException, InvalidSettingsException, FailedException {
             TopicName name = InputException.checked("", () -> TopicName.parse(topic));
             RuleReport report = read(options.load())
                     .report(new DeviceMessage(
@@ -91,17 +96,28 @@ public final class DevicesCommand {
                     report.rule() != null && report.missing().isEmpty());
         }
 
-        private DeviceRules read(StackSettings settings) throws InputException, InvalidSettingsException {
-            Path path = Optional.ofNullable(file)
-                    .or(settings.devices()::file)
-                    .orElseThrow(() -> new InputException("no devices file; give --file, or set devices.file"));
+        private DeviceRules read(StackSettings settings)
+                throws InputException, InvalidSettingsException, FailedException {
+            Optional<Path> path = Optional.ofNullable(file).or(settings.rules()::file);
             try {
-                return RuleSet.parse(Files.readString(path), Settings.descriptorLimits(settings))
-                        .devices();
+                String text = path.isPresent() ? Files.readString(path.get()) : stored(settings);
+                return RuleSet.parse(text, Settings.descriptorLimits(settings)).devices();
             } catch (IOException e) {
-                throw InputException.unreadable(path, e);
+                throw InputException.unreadable(path.orElseThrow(), e);
             } catch (InvalidDocumentException e) {
-                throw new InputException(path + ": " + e.getMessage());
+                throw new InputException(path.map(Path::toString).orElse("the stored rules") + ": " + e.getMessage());
+            }
+        }
+
+        private static String stored(StackSettings settings)
+                throws InputException, InvalidSettingsException, FailedException {
+            Connections.kafka(settings);
+            try (RulesStore store = new RulesStore(Settings.kafka(settings), Settings.topics(settings))) {
+                RulesVersion newest = store.newest();
+                if (newest.number() == 0) {
+                    throw new InputException("no rules are stored; give --file, or run 'hereabouts rules apply FILE'");
+                }
+                return newest.text();
             }
         }
     }

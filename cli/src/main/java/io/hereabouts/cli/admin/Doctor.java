@@ -83,6 +83,9 @@ final class Doctor {
         if (!skip(TrackerCheck.NAME, "topics")) {
             checks.add(new TrackerCheck(wiring.kafka(), wiring.topics()).run());
         }
+        if (!skip(RulesCheck.NAME, "topics")) {
+            checks.add(new RulesCheck(wiring).run());
+        }
         return checks;
     }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Checks a running system, and says how to fix it.",
             "Checks Kafka, the Kafka topics and their durability, the edges, the world model, the"
-                    + " resolver, the router and the tracker, and sends a test message through the system. If a"
+                    + " resolver, the router, the tracker and the rules, and sends a test message through the system. If a"
                     + " field edge answers at http.port, the command checks its uplink, backlog, neighborhood"
                     + " members and peers instead.",
             "Each check prints one line that begins with ok, WARNING, FAILED or skipped. The exit code is"

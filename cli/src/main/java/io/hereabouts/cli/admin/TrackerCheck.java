@@ -7,7 +7,6 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -59,21 +58,9 @@ final class TrackerCheck {
                                 + " consumer group " + trackers.group() + " if you no longer use the tracker");
             }
             String summary = Plural.of(threads, "stream thread", "stream threads") + ", " + lag;
-            List<TrackerStatus> statuses = trackers.statuses();
-            if (TrackerStatus.differ(statuses)) {
-                throw new FailedException(TrackerStatus.DIFFERENT_FILES);
-            }
-            Optional<String> full = TrackerStatus.anyFull(statuses);
+            Optional<String> full = TrackerStatus.anyFull(trackers.statuses());
             if (full.isPresent()) {
                 throw new FailedException(full.get());
-            }
-            List<String> problems = statuses.stream()
-                    .flatMap(status -> status.problems().stream())
-                    .distinct()
-                    .toList();
-            if (!problems.isEmpty()) {
-                stateIfRead = Check.State.WARNING;
-                summary += "; " + String.join("; ", problems);
             }
             if (Math.max(publications, events) > MAX_LAG) {
                 stateIfRead = Check.State.WARNING;

@@ -14,8 +14,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -99,14 +98,10 @@ public final class Demo {
         this.trace = trace;
     }
 
-    /**
-     * Writes the tracker file for the town: collections of the stops and of the depot, and a rule for silent buses.
-     *
-     * @return the new file, {@code tracker.yaml} in the directory
-     */
-    public static Path writeTrackerFile(Path directory) throws IOException {
-        try (InputStream in = Objects.requireNonNull(Demo.class.getResourceAsStream("tracker.yaml"))) {
-            return Files.write(directory.resolve("tracker.yaml"), in.readAllBytes());
+    /** Returns the document of rules for the town. */
+    public static String rules() throws IOException {
+        try (InputStream in = Objects.requireNonNull(Demo.class.getResourceAsStream("rules.yaml"))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

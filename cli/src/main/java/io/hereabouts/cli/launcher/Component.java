@@ -117,8 +117,10 @@ public final class Component implements AutoCloseable {
         if (kind == Kind.CONSOLE) {
             ConsoleConfig.of(settings, wiring.kafka(), Map.of());
         }
-        if (kind == Kind.TRACKER) {
-            wiring.tracker().checkFile();
+        if (!isField && settings.rules().file().isPresent()) {
+            throw new InvalidSettingsException(
+                    List.of("rules.file is only for 'up' and for a field edge; remove it, and"
+                            + " store the rules for all processes with 'hereabouts rules apply FILE'"));
         }
         if (kind == Kind.EDGE) {
             try {

@@ -6,6 +6,7 @@ import io.hereabouts.field.FieldConfig;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.router.Routers;
+import io.hereabouts.rules.store.RulesFile;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.OutageLog;
@@ -13,6 +14,7 @@ import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.registry.SchemaRegistry;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
@@ -79,6 +81,7 @@ public final class EmbeddedStack implements AutoCloseable {
             String servers = step("Kafka", () -> kafka(settings));
             this.wiring = step("settings", () -> Wiring.of(settings, servers));
             step("Kafka topics", this::topics);
+            step("rules", this::storeRulesFile);
             if (!entities.isEmpty()) {
                 step("import", () -> write(entities, settings));
             }
@@ -274,6 +277,14 @@ public final class EmbeddedStack implements AutoCloseable {
             }
             return created;
         }
+    }
+
+    /** Stores {@code rules.file} before the tracker starts. The edge, which starts last, stores later changes. */
+    private Optional<RulesFile> storeRulesFile() throws InvalidSettingsException {
+        Optional<RulesFile> file = RulesFile.of(wiring.settings(), Settings.descriptorLimits(wiring.settings()));
+        file.ifPresent(each ->
+                each.copyTo(wiring.kafka(), wiring.topics(), outcome -> {}).close());
+        return file;
     }
 
     private int write(List<PhysicalEntity> entities, StackSettings settings) throws WorldUnavailableException {

@@ -88,7 +88,7 @@ final class Services {
 
     /** Starts a tracker without waiting for it; {@link #awaitRunning} waits. */
     Tracker tracker(WorldSource world, MeterRegistry metrics)
-            throws IOException, WorldUnavailableException, InterruptedException, TimeoutException {
+            throws IOException, InterruptedException, TimeoutException {
         started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
         Tracker tracker = started.add(Tracker.launch(wiring.tracker(), world.world(), metrics));
         health.watch("tracker", tracker);

@@ -4,7 +4,12 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.router.RouterConfig;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.store.RulesMonitor;
+import io.hereabouts.rules.store.RulesStatus;
+import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Problems;
 import io.hereabouts.runtime.settings.Settings;
@@ -13,6 +18,8 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.TrackerConfig;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.postgis.PostgisConnection;
+import java.time.Duration;
+import java.util.List;
 
 /**
  * The configurations of all components, derived from the user's settings. All invalid settings are reported together.
@@ -69,6 +76,31 @@ public record Wiring(
 
     public EdgeConfig edge(EdgeId id) throws InvalidSettingsException {
         return EdgeConfig.of(id, settings, kafka);
+    }
+
+    /** Returns a new monitor, which the caller must close. */
+    public RulesMonitor rulesMonitor() {
+        return new RulesMonitor(kafka, topics, router.edgeTimeout());
+    }
+
+    /**
+     * Stores a document of rules directly in Kafka, and returns when all running edges and trackers use it. This is for
+     * the demo, benchmarks and tests. Users change the rules through the console, which also checks their cost.
+     *
+     * @throws IllegalStateException if the document is invalid, or if a process does not use it within two minutes
+     */
+    public void applyRules(String text) throws InterruptedException {
+        try (RulesStore store = new RulesStore(kafka, topics);
+                RulesMonitor monitor = rulesMonitor()) {
+            RuleSet.parse(text, tracker.descriptors());
+            long version = store.set(text, "").number();
+            List<RulesStatus.Follower> behind = monitor.await(version, Duration.ofMinutes(2));
+            if (!behind.isEmpty()) {
+                throw new IllegalStateException("Version " + version + " of the rules is not in use: " + behind);
+            }
+        } catch (InvalidDocumentException e) {
+            throw new IllegalStateException("The rules are invalid: " + e.getMessage(), e);
+        }
     }
 
     private static PostgisConnection postgis(StackSettings.Postgis settings) throws InvalidSettingsException {

@@ -65,12 +65,12 @@ public abstract class ComponentCommand implements Callable<Integer> {
             name = "tracker",
             description = {
                 "Runs a tracker, which stores the latest state of entities.",
-                "The tracker also publishes the events that the file in the setting tracker.file defines."
+                "The tracker also publishes the events that the rules define; see 'hereabouts rules'."
                         + " Several trackers share the partitions of the Kafka topic publications. The tracker waits up"
                         + " to kafka.start-timeout for Kafka, the Kafka topics and the world model, prints one line when"
                         + " it is ready, and runs until Ctrl-C or SIGTERM."
             },
-            footer = "hereabouts tracker --kafka kafka-1:9092 --set tracker.file=tracker.yaml")
+            footer = "hereabouts tracker --kafka kafka-1:9092")
     public static final class Tracker extends ComponentCommand {
         Tracker() {
             super(Component.Kind.TRACKER);

@@ -121,8 +121,6 @@ public final class DemoCommand implements Callable<Integer> {
                 Map.of(
                         "data",
                         directory.toString(),
-                        "tracker.file",
-                        Demo.writeTrackerFile(directory).toString(),
                         "kafka.port",
                         "0",
                         "console.port",
@@ -142,6 +140,7 @@ public final class DemoCommand implements Callable<Integer> {
             String console =
                     "console: " + stack.startConsole(endpoint.metrics()).url();
             stack.serve(endpoint);
+            stack.wiring().applyRules(Demo.rules());
             stack.awaitTracker();
             if (field) {
                 print(console);

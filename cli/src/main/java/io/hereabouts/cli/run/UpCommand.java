@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
                     + " addresses, and runs until Ctrl-C. The data stays in the directory that the setting data"
                     + " names, so it survives a restart."
         },
-        footer = {"hereabouts up", "hereabouts up --set mqtt.port=1884 --set tracker.file=tracker.yaml"})
+        footer = {"hereabouts up", "hereabouts up --set mqtt.port=1884 --set rules.file=rules.yaml"})
 public final class UpCommand implements Callable<Integer> {
 
     @Mixin
@@ -49,7 +49,6 @@ public final class UpCommand implements Callable<Integer> {
         StackSettings settings = options.load();
         Wiring wiring = Wiring.of(settings);
         ConsoleConfig.of(settings, wiring.kafka(), Map.of());
-        wiring.tracker().checkFile();
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         PrintWriter out = spec.commandLine().getOut();
         // This future completes with the reason of a failure, or with an empty string after a signal.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subscriptions the checks for each subscription; the subscription that the verdict is about comes first
  * @param client the client as its edge reports it, or null if no edge has reported on the client
- * @param deviceRule the values that the devices file derives from the publication; null if no rule matches
+ * @param deviceRule the values that a publish rule derives from the publication; null if no rule matches
  */
 public record Answer(
         Verdict verdict,

@@ -131,7 +131,7 @@ const isAimingAtEvent = () =>
 function renderEvents({ events, warnings }) {
     const hint = $('now-search').value
         ? 'No recent event matches the search.'
-        : 'No events yet. Geofence collections and silence rules in the tracker file cause events.';
+        : 'No events yet. Geofence collections and silence rules cause events.';
     patch(
         $('now-events'),
         warnings.map((warning) => h('p.warning', warning)),

@@ -22,12 +22,16 @@ public record RuleSet(
     /** The rules of a system that has never been given any. */
     public static final RuleSet NONE = new RuleSet("none", DeviceRules.NONE, List.of(), List.of());
 
+    /** The maximum number of rules under each key that a tracker reads, because it tests all of them for each message. */
+    private static final int MAX_EVENT_RULES = 100;
+
     /**
      * Parses and validates a document in YAML or JSON.
      *
      * @throws InvalidDocumentException with the line and the reason of each error
      */
-    public static RuleSet parse(String yaml, DescriptorLimits limits) throws InvalidDocumentException {
+    public static RuleSet parse(String text, DescriptorLimits limits) throws InvalidDocumentException {
+        String yaml = DocumentLimits.checked(text);
         DescriptorParser parser = new DescriptorParser(limits);
         return StrictObject.readYaml(yaml, "keys such as 'publish' or 'collections'", document -> {
             RuleSet rules = new RuleSet(
@@ -42,7 +46,7 @@ public record RuleSet(
 
     private static <T> List<T> named(
             StrictObject document, String key, BiFunction<String, StrictObject, Optional<T>> reader) {
-        return document.objectsByName(key).entrySet().stream()
+        return document.limitSize(key, MAX_EVENT_RULES).objectsByName(key).entrySet().stream()
                 .flatMap(entry -> reader.apply(entry.getKey(), entry.getValue()).stream())
                 .toList();
     }

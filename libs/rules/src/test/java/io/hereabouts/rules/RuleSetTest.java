@@ -1,12 +1,19 @@
 package io.hereabouts.rules;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class RuleSetTest {
 
@@ -19,6 +26,43 @@ class RuleSetTest {
 
         assertThat(rule.detection().canonicalText()).isEqualTo("exit,enter 0 20");
         assertThat(rule.topic().value()).isEqualTo("#");
+    }
+
+    static Stream<Arguments> refusedDocuments() {
+        String tooMany = IntStream.rangeClosed(0, 100)
+                .mapToObj(i -> "r" + i + ": {after: 1}")
+                .collect(joining(","));
+        return Stream.of(
+                arguments("# nothing", "the document is empty; write {} to remove all rules"),
+                arguments("#".repeat(600_000), "the document is larger than 524288 bytes"),
+                arguments("silence:\n  a: {after: &t 5}\n  b: {after: *t}", "line 3: YAML aliases are not supported"),
+                arguments("publish: []\n---\nsilence: {}", "line 3: a second YAML document begins"),
+                arguments("publish: " + "[".repeat(100), "line 1: is nested deeper than 64 levels"),
+                arguments("k".repeat(300) + ": 1", "line 1: has a key of more than 256 characters"),
+                arguments("silence: {" + tooMany + "}", "line 1: silence: has 101 entries, expected at most 100"),
+                arguments(
+                        "publish:\n- {topic: a}\n- {topic: a}",
+                        "line 3: publish[1].topic: never applies, because publish[0] has it too"));
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @MethodSource("refusedDocuments")
+    void shouldRefuseADocumentThatIsTooLargeOrWouldBeMisread(String yaml, String reason) {
+        assertThatThrownBy(() -> RuleSet.parse(yaml, DescriptorLimits.DEFAULT))
+                .isInstanceOf(InvalidDocumentException.class)
+                .hasMessageStartingWith(reason);
+    }
+
+    @Test
+    void shouldReadJsonWithTabsAndEscapedSlashes() throws Exception {
+        String json = "{\n\t\"silence\": {\n\t\t\"vans\":{\"after\":5,\t\"topic\":\"fleet\\/#\"}\n\t}\n}";
+
+        assertThat(RuleSet.parse(json, DescriptorLimits.DEFAULT)
+                        .silenceRules()
+                        .get(0)
+                        .topic()
+                        .value())
+                .isEqualTo("fleet/#");
     }
 
     @Test

@@ -62,6 +62,15 @@ public final class UnresolvableException extends Exception {
                 "neighborhood has " + entities + " entities, the limit is " + limits.maxEntities());
     }
 
+    /** Returns the exception for a rule's neighborhood that is larger than what the other rules leave to it. */
+    public static UnresolvableException tooManyTogether(int entities, int free) {
+        return new UnresolvableException(
+                Reason.TOO_MANY_ENTITIES,
+                "$",
+                "neighborhood has " + entities + " entities, but the other rules leave only " + free
+                        + " of neighborhood.max-entities");
+    }
+
     /**
      * Returns the exception for references whose geometries take too much memory.
      *

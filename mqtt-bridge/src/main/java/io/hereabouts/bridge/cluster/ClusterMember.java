@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.cluster;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.runtime.CompactedTopicWriter;
 import io.hereabouts.bridge.runtime.EdgeHealth;
@@ -158,6 +159,14 @@ public final class ClusterMember {
     public Supplier<Generations> followGenerations(Generations known, PublicationWriter writer, Interests interests)
             throws InterruptedException {
         return GenerationChange.follow(lifecycle, health, config, loop, lease, known, writer, interests);
+    }
+
+    /** Keeps the lease up to date with the version of the rules that the edge uses. */
+    public void reportRules(Devices devices) {
+        Runnable report =
+                () -> lease.usesRules(devices.version(), devices.refusal().orElse(""));
+        loop.execute(report);
+        loop.every(EdgeLoop.TICK, report);
     }
 
     /** Publishes the {@code host:port} of the edge's HTTP endpoint in its lease. Thread-safe. */

@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes an edge's lease to the Kafka topic {@code edges}. Each write is a heartbeat, which shows other processes that
- * the edge is alive. The lease also contains the edge's host, its HTTP address and its progress in a partition
- * expansion. Confined to the edge loop.
+ * the edge is alive. The lease also contains the edge's host, its HTTP address, its version of the rules, and its
+ * progress in a partition expansion. Confined to the edge loop.
  */
 final class Lease {
+
+    private static final int MAX_REFUSAL_CHARACTERS = 400;
 
     private final byte[] key;
     private final CompactedTopicWriter edges;
@@ -28,6 +30,8 @@ final class Lease {
     private String http = "";
     private int generation;
     private int ready;
+    private long rulesVersion;
+    private String rulesRefusal = "";
     private @Nullable Long renewedAt;
     private boolean lost;
     private boolean ended;
@@ -49,7 +53,7 @@ final class Lease {
 
     /** Encodes the current state of the lease as a value for the Kafka topic {@code edges}. */
     public byte[] record() {
-        return Framing.encode(new EdgeLease(host, generation, ready, run, http));
+        return Framing.encode(new EdgeLease(host, generation, ready, run, http, rulesVersion, rulesRefusal));
     }
 
     /** Writes the lease to Kafka again as a heartbeat, unless {@link #lose} or {@link #end} was called. */
@@ -78,6 +82,16 @@ final class Lease {
     public void advertise(String address) {
         http = address;
         renew();
+    }
+
+    /** Records in the lease which version of the rules the edge uses, and why it has refused newer rules, if it has. */
+    public void usesRules(long version, String refusal) {
+        String brief = refusal.substring(0, Math.min(refusal.length(), MAX_REFUSAL_CHARACTERS));
+        if (rulesVersion != version || !rulesRefusal.equals(brief)) {
+            rulesVersion = version;
+            rulesRefusal = brief;
+            renew();
+        }
     }
 
     /** Records in the lease that all interests of the edge are active in this generation. */

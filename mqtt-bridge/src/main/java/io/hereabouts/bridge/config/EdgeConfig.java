@@ -69,7 +69,7 @@ public record EdgeConfig(
         listeners.check(problems);
         positive(problems, "security.reload", settings.security().reload());
         settings.security().file().ifPresent(file -> readable(problems, "security.file", file));
-        settings.devices().file().ifPresent(file -> readable(problems, "devices.file", file));
+        settings.rules().file().ifPresent(file -> readable(problems, "rules.file", file));
         between(problems, "mqtt.max-packet", settings.mqtt().maxPacket(), MIN_PACKET, MAX_PACKET);
         check(
                 problems,

@@ -121,7 +121,7 @@ final class SubscribeRules {
 
     /**
      * Decides on one topic filter. If the topic filter begins with the prefix of a named subscription, that prefix is
-     * first removed, and the constraint is taken from the devices file.
+     * first removed, and the constraint is taken from the rules.
      */
     private Decision resolveName(Client client, SubscribePacket.Filter filter, ConstraintParser.Result constraint) {
         SubscribedFilter subscribed = SubscribedFilter.parse(filter.text());
@@ -137,7 +137,7 @@ final class SubscribeRules {
             return invalid(
                     "named_subscription",
                     filter.text()
-                            + ": devices.file defines this subscription; send the SUBSCRIBE without"
+                            + ": the rules define this subscription; send the SUBSCRIBE without"
                             + " neighborhood, geofence or content filter");
         }
         NamedFilter parsed;

@@ -1,69 +1,85 @@
 package io.hereabouts.bridge.devices;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.EdgeHealth;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.rules.store.RulesFile;
+import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.settings.WatchedFile;
-import io.hereabouts.schemas.descriptor.DescriptorLimits;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 
-/** Provides the devices file of an edge, and reloads the file when it changes. Thread-safe. */
-public final class Devices implements AutoCloseable {
+/** Provides the publish rules and the named subscriptions that an edge uses at the moment. Thread-safe. */
+public final class Devices {
 
-    private final Optional<WatchedFile<DeviceRules>> file;
+    private final Optional<RulesFollower> stored;
+    private final Optional<WatchedFile<RuleSet>> file;
+
+    private Devices(Optional<RulesFollower> stored, Optional<WatchedFile<RuleSet>> file) {
+        this.stored = stored;
+        this.file = file;
+    }
 
     /**
-     * Reads the devices file, if {@code devices.file} is set, and starts watching it for changes.
+     * Follows the rules that are stored in Kafka. The edge of {@code hereabouts up} also copies {@code rules.file} to
+     * Kafka whenever the file changes.
+     *
+     * @throws IllegalStateException if {@code rules.file} is invalid; the message lists all problems
+     */
+    public static Devices stored(EdgeLifecycle lifecycle, EdgeHealth health, EdgeConfig config, EdgeMetrics metrics) {
+        Optional<WatchedFile<RuleSet>> file = RulesFile.of(config.settings(), config.descriptors())
+                .map(source -> lifecycle.own(source.copyTo(config.kafka(), config.topics(), outcome -> {
+                    // An applied change is counted when it comes back from Kafka.
+                    if (outcome.equals("refused")) {
+                        metrics.devicesReload(outcome);
+                    }
+                })));
+        RulesFollower follower = lifecycle.own(new RulesFollower(
+                config.kafka(),
+                config.clientId("rules"),
+                config.topics(),
+                config.descriptors(),
+                metrics::devicesReload));
+        health.watch(follower);
+        return new Devices(Optional.of(follower), file);
+    }
+
+    /**
+     * Follows {@code rules.file}, for an edge without Kafka. Without that setting, there are no rules.
      *
      * @throws IllegalStateException if the file is invalid; the message lists all problems
      */
-    public Devices(EdgeConfig config, EdgeMetrics metrics) {
-        this.file = config.settings()
-                .devices()
-                .file()
-                .map(path -> watch(
-                        path, config.settings().security().reload(), config.descriptors(), metrics::devicesReload));
+    public static Devices ofFile(EdgeLifecycle lifecycle, EdgeConfig config, EdgeMetrics metrics) {
+        return new Devices(
+                Optional.empty(),
+                RulesFile.of(config.settings(), config.descriptors())
+                        .map(source -> lifecycle.own(source.watch(metrics::devicesReload))));
     }
 
-    private static WatchedFile<DeviceRules> watch(
-            Path file, Duration reload, DescriptorLimits limits, Consumer<String> counter) {
-        return new WatchedFile<>(
-                "devices.file",
-                file,
-                reload,
-                bytes -> RuleSet.parse(new String(bytes, StandardCharsets.UTF_8), limits)
-                        .devices(),
-                counter);
-    }
-
-    /**
-     * Checks that a devices file is valid.
-     *
-     * @throws IllegalStateException if the file is unreadable or invalid; the message lists all problems
-     */
-    public static void checkFile(Path file, Duration reload, DescriptorLimits limits) {
-        watch(file, reload, limits, outcome -> {}).close();
-    }
-
-    /** Returns the contents of the last valid version of the file, or empty contents if no file is configured. */
     public DeviceRules current() {
-        return file.isPresent() ? file.get().content() : DeviceRules.NONE;
+        if (stored.isPresent()) {
+            return stored.get().current().rules().devices();
+        }
+        return file.isPresent() ? file.get().content().devices() : DeviceRules.NONE;
     }
 
-    /**
-     * Adds a listener that is called after a changed file has taken effect. The listener does not run on the edge loop.
-     */
+    /** Returns the number of the stored version in use, or 0 if there is none. */
+    public long version() {
+        return stored.map(follower -> follower.current().version().number()).orElse(0L);
+    }
+
+    /** Returns the reason why the edge has refused newer rules, or empty if it has refused none. */
+    public Optional<String> refusal() {
+        return file.flatMap(WatchedFile::refusal)
+                .map(why -> RulesFile.SETTING + " is refused: " + why)
+                .or(() -> stored.flatMap(follower -> follower.current().refusal()));
+    }
+
+    /** Adds a listener that is called after the rules may have changed. The listener does not run on the edge loop. */
     public void onChange(Runnable listener) {
-        file.ifPresent(watched -> watched.onChange(listener));
-    }
-
-    @Override
-    public void close() {
-        file.ifPresent(WatchedFile::close);
+        stored.ifPresentOrElse(
+                follower -> follower.onChange(listener), () -> file.ifPresent(watched -> watched.onChange(listener)));
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * A parsed topic filter of a named subscription, such as {@code hereabouts/in/depot/enter/bus/#}. Immutable.
  *
  * @param topicFilter the part that is matched against publications, here {@code bus/#}
- * @param named the definition from the devices file. Its constraint is named after the prefix of the topic filter, here
+ * @param named the definition from the rules. Its constraint is named after the prefix of the topic filter, here
  *     {@code hereabouts/in/depot/enter}.
  */
 public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named) {
@@ -30,7 +30,7 @@ public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named)
         String[] levels = subscribed.value().substring(TopicName.NAMED.length()).split("/", 2);
         ConstraintParser.Valid valid = file.subscriptions().get(levels[0]);
         if (valid == null) {
-            throw new IllegalArgumentException("devices.file has no subscription named '" + levels[0] + "'");
+            throw new IllegalArgumentException("the rules have no subscription named '" + levels[0] + "'");
         }
         String prefix = TopicName.NAMED + levels[0];
         Detection detection = valid.constraint().detection();

@@ -26,10 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the named subscriptions (those below {@code hereabouts/in/}) up to date with the devices file. When a
+ * Keeps the named subscriptions (those below {@code hereabouts/in/}) up to date with the rules. When a
  * definition changes, its subscriptions are replaced as if their clients had subscribed again.
  *
- * <p>A subscription that would now be refused is {@linkplain Constraint#isSuspended suspended} until the devices file
+ * <p>A subscription that would now be refused is {@linkplain Constraint#isSuspended suspended} until the rules
  * and the security file allow it again. It is not removed, because MQTT cannot notify a client that one subscription
  * has ended, so the client would never subscribe again. Confined to the edge loop, except for {@link #parse}.
  */
@@ -51,7 +51,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
      */
     private final Map<String, Admitted> admitted = new HashMap<>();
 
-    /** The subscriptions to compare with the devices file at the next tick. */
+    /** The subscriptions to compare with the rules at the next tick. */
     private final Set<Subscription.Key> due = new HashSet<>();
 
     private final Set<Subscription.Key> underWay = new HashSet<>();
@@ -66,7 +66,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         this.table = table;
     }
 
-    /** Starts applying changes of the devices file and the security file. Must be called before the edge starts. */
+    /** Starts applying changes of the rules and the security file. Must be called before the edge starts. */
     public void follow(SubscriptionService service) {
         devices.onChange(() -> loop.execute(() -> table.forEach(this::check)));
         security.access()
@@ -83,7 +83,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
     }
 
     /**
-     * Parses the topic filter of a named subscription against the current devices file; see {@link NamedFilter#parse}.
+     * Parses the topic filter of a named subscription against the current rules; see {@link NamedFilter#parse}.
      * Thread-safe.
      */
     public NamedFilter parse(TopicFilter subscribed) {
@@ -112,7 +112,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
     }
 
     /**
-     * Schedules a comparison of a new subscription with the devices file, because that file may have changed while the
+     * Schedules a comparison of a new subscription with the rules, because they may have changed while the
      * SUBSCRIBE was pending.
      */
     @Override

@@ -236,9 +236,8 @@ public final class ClientReports {
         String pending = disclosure.world() || disclosure.others()
                 ? served.waitingFor()
                 : "the resolver or a router has not answered";
-        String waitingFor = of.constraint().isSuspended()
-                ? "it is suspended after a change of devices.file"
-                : waits ? pending : null;
+        String waitingFor =
+                of.constraint().isSuspended() ? "it is suspended after a change of the rules" : waits ? pending : null;
         return new SubscriptionInfo(
                 of.client(),
                 of.subscribed().text(),

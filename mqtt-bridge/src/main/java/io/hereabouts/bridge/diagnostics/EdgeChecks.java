@@ -61,7 +61,7 @@ final class EdgeChecks {
     Supplier<List<Step>> prepare(Subscription subscription, long now) {
         Constraint constraint = subscription.constraint();
         if (constraint.isSuspended()) {
-            String text = "the subscription is suspended after a change of devices.file; the edge's log says why";
+            String text = "the subscription is suspended after a change of the rules; the edge's log says why";
             return () -> List.of(Step.of(Check.SESSION, false, text));
         }
         List<Step> steps = new ArrayList<>();

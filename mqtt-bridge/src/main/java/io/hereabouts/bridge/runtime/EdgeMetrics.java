@@ -243,7 +243,7 @@ public final class EdgeMetrics {
         count("hereabouts.edge.security.reloads", "outcome", outcome);
     }
 
-    /** Counts a change of the devices file as applied or refused. */
+    /** Counts a version of the rules as applied or refused. */
     public void devicesReload(String outcome) {
         count("hereabouts.edge.devices.reloads", "outcome", outcome);
     }

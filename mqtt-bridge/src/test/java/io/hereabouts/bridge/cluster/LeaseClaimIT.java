@@ -176,7 +176,7 @@ class LeaseClaimIT {
     }
 
     private static byte[] lease(String run) {
-        return Framing.encode(new EdgeLease("h", 1, 1, run, ""));
+        return Framing.encode(new EdgeLease("h", 1, 1, run, "", 0L, ""));
     }
 
     private static byte[] removal(RemovalPhase phase) {

@@ -22,7 +22,6 @@ import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.world.WorldUnavailableException;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayDeque;
@@ -118,10 +117,7 @@ final class ChaosStack implements AutoCloseable {
             settings.put("world.postgis.password", "");
         }
         fill(city);
-        settings.put(
-                "devices.file",
-                Files.writeString(directory.resolve("devices.yaml"), Fleet.devices(city))
-                        .toString());
+        wiring().applyRules(Fleet.devices(city));
         progress.line("starting a resolver, " + ROUTERS + " routers and " + EDGES + " edges");
         part(Step.Kind.RESOLVER, 0, settings);
         for (int r = 0; r < ROUTERS; r++) {

@@ -84,7 +84,7 @@ final class Fleet implements AutoCloseable {
         streets.expandBy(streets.getWidth() / 2, streets.getHeight() / 2);
     }
 
-    /** Returns the content of the edges' {@code devices.file}: the vehicles' device rule and the named geofence. */
+    /** Returns the document of rules: the vehicles' device rule and the named geofence. */
     static String devices(SeededCity city) {
         return """
                 publish:

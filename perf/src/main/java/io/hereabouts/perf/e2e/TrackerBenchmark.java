@@ -274,14 +274,13 @@ final class TrackerBenchmark extends Benchmark {
          */
         TrackedStack(Fleet fleet, String... collections)
                 throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
-            Path file = started.add(TempDirectory.create()).path().resolve("tracker.yaml");
+            Path file = started.add(TempDirectory.create()).path().resolve("rules.yaml");
             Files.writeString(
                     file,
                     Stream.of(collections)
                             .map(name -> COLLECTION.formatted(name, Fleet.RADIUS_METRES))
                             .collect(Collectors.joining("", "collections:\n", "")));
-            fixture =
-                    started.add(StackFixture.open(StackOptions.of(Map.of("tracker.file", file.toString())), progress));
+            fixture = started.add(StackFixture.open(StackOptions.of(Map.of("rules.file", file.toString())), progress));
             wiring = fixture.wiring();
             admin = started.add(Admin.create(wiring.kafka().base("hereabouts-perf")));
             progress.line("importing " + fleet.sites().size() + " sites");

@@ -31,7 +31,7 @@ public final class ChildMain {
     static final String KAFKA = "kafka";
 
     /**
-     * The stack of {@code hereabouts up} without the console, and with a tracker only if {@code tracker.file} is set,
+     * The stack of {@code hereabouts up} without the console, and with a tracker only if {@code rules.file} is set,
      * so that a benchmark can tell what the tracker costs. The further arguments are its settings.
      */
     static final String STACK = "stack";
@@ -81,7 +81,7 @@ public final class ChildMain {
     private static void stack(Map<String, String> given) throws Exception {
         StackSettings settings = Settings.load(Optional.empty(), given, Map.of());
         EmbeddedStack stack = EmbeddedStack.launch(settings, new SimpleMeterRegistry());
-        if (settings.tracker().file().isPresent()) {
+        if (settings.rules().file().isPresent()) {
             stack.startTracker(new SimpleMeterRegistry());
         }
         ready(Map.of("kafka", stack.kafkaServers(), "mqtt", stack.mqttPort()), stack::close);

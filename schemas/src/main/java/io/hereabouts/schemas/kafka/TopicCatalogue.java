@@ -177,6 +177,11 @@ public record TopicCatalogue(
         return prefix + "events";
     }
 
+    /** Returns the name of the Kafka topic that stores the last versions of the document of rules. */
+    public String rules() {
+        return prefix + "rules";
+    }
+
     /** Returns the name of the Kafka topic that stores which {@link Generations} exist. */
     public String generations() {
         return prefix + "generations";
@@ -289,6 +294,8 @@ public record TopicCatalogue(
                                 "3600000"))),
                 new TopicSpec(events(), entityPartitions, delete(Map.of())),
                 new TopicSpec(edges(), 1, compact(Map.of())),
+                // Kafka compacts only closed segments, and each request for the rules reads this whole topic.
+                new TopicSpec(rules(), 1, compact(Map.of(TopicConfig.SEGMENT_MS_CONFIG, "3600000"))),
                 generationsTopic(),
                 new TopicSpec(
                         deadLetters(),

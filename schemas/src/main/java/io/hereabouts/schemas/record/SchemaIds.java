@@ -71,7 +71,6 @@ public final class SchemaIds {
     public static final int APPLIED = BASE + 8;
     public static final int ENTITY = BASE + 9;
     public static final int STORED_SUBSCRIPTION = BASE + 10;
-    public static final int EDGE_LEASE = BASE + 11;
     public static final int NEIGHBORHOOD_STATUS = BASE + 12;
     public static final int PARTITION_EXPANSION_STATE = BASE + 13;
     public static final int EDGE_REMOVAL = BASE + 14;
@@ -90,6 +89,7 @@ public final class SchemaIds {
     public static final int TRACKED_ENTITY = BASE + 32;
     public static final int UPTIME_CHECKPOINT = BASE + 33;
     public static final int SESSION_CURSOR = BASE + 34;
+    public static final int EDGE_LEASE = BASE + 35;
     public static final int ENTITY_STATE = BASE + 37;
 
     static final int TRACKED_ENTITY_WITHOUT_OWNER = BASE + 30;
@@ -128,6 +128,7 @@ public final class SchemaIds {
 
     /** The schemas, by id, that earlier releases wrote. This release only reads them. */
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
+            Map.entry(BASE + 11, "edge_lease-2.0.avsc"),
             Map.entry(BASE + 27, "session_cursor-2.0.avsc"),
             Map.entry(BASE + 29, "entity_state-2.0.avsc"),
             Map.entry(TRACKED_ENTITY_WITHOUT_OWNER, "tracked_entity-2.0.avsc")));

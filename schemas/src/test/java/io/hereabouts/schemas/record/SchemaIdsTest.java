@@ -75,6 +75,7 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_032, -8_889_033_469_111_843_542L),
                         Map.entry(1_000_000_033, 3_901_467_124_892_081_068L),
                         Map.entry(1_000_000_034, -3_857_753_790_959_829_670L),
+                        Map.entry(1_000_000_035, 7_178_841_591_020_320_823L),
                         Map.entry(1_000_000_037, -4_665_551_975_930_921_813L)));
     }
 
@@ -122,7 +123,7 @@ class SchemaIdsTest {
         lease.put("generation", 1);
         lease.put("ready", 2);
 
-        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", 1, 2, "", ""));
+        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", 1, 2, "", "", 0L, ""));
     }
 
     @Test

@@ -88,7 +88,6 @@ class ComposeIT {
         cli("world", "generate");
         Map<String, String> settings = new HashMap<>(addresses);
         settings.put("data", directory.resolve("data").toString());
-        settings.put("tracker.file", mountedTrackerFile().toString());
         for (String service : List.of("resolver", "router", "tracker")) {
             started.add(Component.start(
                     Component.Kind.valueOf(command(service).toUpperCase(Locale.ROOT)),
@@ -223,14 +222,6 @@ class ComposeIT {
 
     private String shellPrefix(String container) throws IOException {
         return "\"" + String.join("\" \"", entrypoint(container)) + "\" ";
-    }
-
-    /** Returns the file on the host that the tracker's container sees as its tracker file. */
-    private Path mountedTrackerFile() {
-        String[] mount =
-                withDefaults(services.at("/tracker/volumes/0").asText()).split(":", -1);
-        Path inContainer = Path.of(environment("tracker").get("HEREABOUTS_TRACKER_FILE"));
-        return ROOT.resolve(mount[0]).resolve(Path.of(mount[1]).relativize(inContainer));
     }
 
     private static String withDefaults(String text) {

@@ -8,8 +8,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Http;
 import java.net.URI;
@@ -54,6 +57,7 @@ class DoctorIT {
         directory = temporary;
         kafka = EmbeddedKafka.launch(directory.resolve("kafka"), 0);
         assertThat(run("topics", "init").code()).isZero();
+        applyRules("devices.yaml");
         resolver = component(Component.Kind.RESOLVER);
         router = component(Component.Kind.ROUTER);
         edge = component(Component.Kind.EDGE);
@@ -71,28 +75,14 @@ class DoctorIT {
     @Test
     @Order(1)
     void shouldBeGreenOnAnEmptyWorld() throws Exception {
-        assertThat(doctor(0))
-                .containsExactlyInAnyOrderEntriesOf(Map.of(
-                        "kafka",
-                        "OK",
-                        "topics",
-                        "OK",
-                        "durability",
-                        "WARNING",
-                        "leases",
-                        "OK",
-                        "world",
-                        "OK",
-                        "edge",
-                        "OK",
-                        "resolver",
-                        "OK",
-                        "router",
-                        "OK",
-                        "round trip",
-                        "SKIPPED",
-                        "tracker",
-                        "SKIPPED"));
+        assertThat(doctor(0)).hasSize(11).allSatisfy((check, state) -> assertThat(state)
+                .as(check)
+                .isEqualTo(
+                        switch (check) {
+                            case "round trip", "tracker" -> "SKIPPED";
+                            case "durability" -> "WARNING";
+                            default -> "OK";
+                        }));
     }
 
     @Test
@@ -118,7 +108,7 @@ class DoctorIT {
 
         assertThat(text.code()).as(text.out()).isZero();
         assertThat(text.out().lines())
-                .hasSize(10)
+                .hasSize(11)
                 .filteredOn(
                         line -> !line.startsWith("ok") && !line.matches("skipped +tracker +no tracker has run yet.*"))
                 .singleElement()
@@ -279,14 +269,15 @@ class DoctorIT {
         try (tracker) {
             assertThat(doctor(0)).containsEntry("tracker", "OK");
 
-            Map<String, String> withFile = Map.of(
-                    "data", directory.resolve("second").toString(), "tracker.file", "../../docs/examples/tracker.yaml");
-            Component second = component(Component.Kind.TRACKER, withFile);
-            try (second) {
-                awaitDoctor("(?m)^FAILED +tracker +The running trackers use different rules");
-                tracker.close();
-                awaitDoctor("(?m)^WARNING +tracker .*collection customers has no geofences yet");
+            applyRules("tracker.yaml");
+            awaitDoctor("(?m)^WARNING +rules +version 2 is stored; collections.customers has no geofences yet");
+
+            try (RulesStore store =
+                    new RulesStore(KafkaConnection.to(kafka.bootstrapServers()), TopicCatalogue.withPartitions(1))) {
+                store.set("history: {}", "");
             }
+            awaitDoctor("(?m)^FAILED +rules .* tracker \\S+ uses version 2, because version 3 is invalid: line 1");
+            applyRules("devices.yaml");
         }
 
         assertThat(run("doctor", "-p", String.valueOf(mqttPort)).out())
@@ -363,6 +354,11 @@ class DoctorIT {
                 .containsPattern(pattern));
     }
 
+    private void applyRules(String example) throws Exception {
+        Wiring.of(Settings.load(Optional.empty(), Map.of(), Map.of()), kafka.bootstrapServers())
+                .applyRules(Files.readString(Path.of("../../docs/examples", example)));
+    }
+
     private Component component(Component.Kind kind) throws Exception {
         return component(kind, Map.of());
     }
@@ -372,7 +368,6 @@ class DoctorIT {
                 "data", directory.toString(),
                 "kafka.bootstrap-servers", kafka.bootstrapServers(),
                 "edge.subscribe-timeout", "5s",
-                "devices.file", "../../docs/examples/devices.yaml",
                 "mqtt.port", "0",
                 "http.port", "0"));
         settings.putAll(otherSettings);

@@ -406,7 +406,7 @@ class HereaboutsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"up,security.file", "up,devices.file", "edge,security.file"})
+    @CsvSource({"up,security.file", "up,rules.file", "edge,security.file"})
     void shouldListTheProblemsOfAFileByLineBeforeKafka(String command, String setting, @TempDir Path data)
             throws Exception {
         String known = setting.equals("security.file") ? "users" : "publish";

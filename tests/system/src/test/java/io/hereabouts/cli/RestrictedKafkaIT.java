@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RestrictedKafkaIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final String TRACKER_FILE =
+    private static final String RULES =
             "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: 'fleet/#'}}";
 
     private final Started started = new Started();
@@ -77,9 +77,9 @@ class RestrictedKafkaIT {
 
         SampleWorld.write(directory);
         succeed("world import " + path("world.geojson") + " --category-property kind");
-        Files.writeString(directory.resolve("tracker.yaml"), TRACKER_FILE);
+        Files.writeString(directory.resolve("rules.yaml"), RULES);
         stack = started.add(EmbeddedStack.launch(
-                settings(kafka.asUser(), "edge.id", "one", "tracker.file", path("tracker.yaml"), "edge.expiry", "30s"),
+                settings(kafka.asUser(), "edge.id", "one", "rules.file", path("rules.yaml"), "edge.expiry", "30s"),
                 meters));
         stack.startTracker(meters);
         stack.startConsole(meters);
@@ -116,7 +116,7 @@ class RestrictedKafkaIT {
         assertThat(check.err())
                 .containsPattern("warning: hereabouts.deliveries.idle, hereabouts.deliveries.one: segment.bytes is")
                 .doesNotContain("not checked");
-        assertThat(succeed("doctor -p " + stack.mqttPort())).containsPattern("ok +topics +14 exist");
+        assertThat(succeed("doctor -p " + stack.mqttPort())).containsPattern("ok +topics +15 exist");
     }
 
     @Test

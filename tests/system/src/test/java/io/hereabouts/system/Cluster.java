@@ -3,6 +3,7 @@ package io.hereabouts.system;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.Resolver;
@@ -140,6 +141,11 @@ class Cluster implements AutoCloseable {
      */
     final EmbeddedStack startStack(List<PhysicalEntity> world, String... settings) throws Exception {
         return add(EmbeddedStack.launch(settings(settings), meters, world));
+    }
+
+    /** Stores a document of rules, and returns when all running edges and trackers use it. */
+    final void applyRules(String yaml) throws Exception {
+        Wiring.of(settings()).applyRules(yaml);
     }
 
     /** Starts an edge in a child process, and does not wait until it is ready. */

@@ -33,23 +33,14 @@ class DemoIT {
     @Test
     void shouldAccountForEveryDelivery() throws Exception {
         StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "data",
-                        directory.toString(),
-                        "tracker.file",
-                        Demo.writeTrackerFile(directory).toString(),
-                        "kafka.port",
-                        "0",
-                        "mqtt.port",
-                        "0"),
-                Map.of());
+                Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
         MeterRegistry metrics = new SimpleMeterRegistry();
         Town town = Town.generate(Town.DEFAULT_SEED);
         List<String> lines = new CopyOnWriteArrayList<>();
         try (EmbeddedStack stack = EmbeddedStack.launchWithTracker(
                         settings, metrics, town.entities(), EmbeddedStack.health(), line -> {});
                 MqttTestClient events = MqttTestClient.connected(stack.mqttPort(), "events")) {
+            stack.wiring().applyRules(Demo.rules());
             stack.awaitTracker();
             events.subscribe("$hereabouts/events/#", MqttQos.AT_LEAST_ONCE);
             Demo demo = new Demo(town, "127.0.0.1", stack.mqttPort(), 100, metrics, lines::add, lines::add);

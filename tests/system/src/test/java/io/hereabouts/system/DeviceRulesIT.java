@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the example devices file on a secured stack, with Mosquitto's clients speaking MQTT 3.1.1. */
+/** Tests the example rules for devices on a secured stack, with Mosquitto's clients speaking MQTT 3.1.1. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeviceRulesIT {
 
@@ -94,7 +94,7 @@ class DeviceRulesIT {
                 security.toString(),
                 "security.reload",
                 "50ms",
-                "devices.file",
+                "rules.file",
                 writeRules("{topic: changing}").toString());
         stack = running.add(EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), metrics));
     }
@@ -268,7 +268,7 @@ class DeviceRulesIT {
         MqttTestClient client = subscriber("changing");
 
         writeRules("{topic: changing, entity: good}");
-        await().until(() -> count("devices.reloads", "outcome", "applied") == 1);
+        await().until(() -> count("devices.reloads", "outcome", "applied") == 2);
         writeRules("{topic: changing, entity: bad, colour: red}");
         await().until(() -> count("devices.reloads", "outcome", "refused") == 1);
         publish("changing", "x");
@@ -284,7 +284,7 @@ class DeviceRulesIT {
                         "publish:\n  - {topic: '{kind}/state', entity: '{kind}/{username}'}\n  - " + extra + "\n");
         return Files.move(
                 Files.writeString(directory.resolve("next.yaml"), rules),
-                directory.resolve("devices.yaml"),
+                directory.resolve("rules.yaml"),
                 StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -260,7 +260,7 @@ class FieldEdgeIT {
     @Test
     void shouldApplyDeviceRulesAndDateWhatArrivesLate() throws Exception {
         Clock anHourAgo = Clock.offset(Clock.systemUTC(), Duration.ofHours(-1));
-        FieldEdge van = stack.launch(anHourAgo, "van", stack.uplink(), "devices.file=../../docs/examples/devices.yaml");
+        FieldEdge van = stack.launch(anHourAgo, "van", stack.uplink(), "rules.file=../../docs/examples/devices.yaml");
         MqttTestClient office = stack.subscriber(west, "tele/#");
         MqttTestClient local = stack.subscriber(van.port(), "tele/#");
         long before = anHourAgo.millis();

@@ -50,7 +50,7 @@ class MonitoringIT {
             scrape_configs: [{job_name: hereabouts, static_configs: [{targets: ['127.0.0.1:%d']}]}]
             """;
 
-    private static final String TRACKER_FILE =
+    private static final String RULES =
             "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: t, detect: enter}}";
 
     private final ProcessHealth health = EmbeddedStack.health();
@@ -62,7 +62,7 @@ class MonitoringIT {
     void start(@TempDir Path directory) throws Exception {
         cluster = new Cluster(directory, 2);
         StackSettings settings =
-                cluster.settings("tracker.file=" + Files.writeString(directory.resolve("tracker.yaml"), TRACKER_FILE));
+                cluster.settings("rules.file=" + Files.writeString(directory.resolve("rules.yaml"), RULES));
         OpsEndpoint endpoint = cluster.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
         prometheus = startPrometheus(directory, endpoint.port());
         EmbeddedStack stack = cluster.add(

@@ -13,6 +13,8 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.rules.store.RulesMonitor;
+import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
@@ -30,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +84,8 @@ class NamedSubscriptionIT {
             "fast",
             "{content-filter: 'payload.speed > 50'}"));
     private FieldStack stack;
+    private RulesStore store;
+    private RulesMonitor monitor;
     private Edge open;
     private Edge secured;
     private MqttTestClient publisher;
@@ -88,7 +93,9 @@ class NamedSubscriptionIT {
     @BeforeAll
     void start() throws Exception {
         stack = new FieldStack(directory);
-        writeFile();
+        store = stack.kafka.add(new RulesStore(stack.kafka.kafka, stack.kafka.topics));
+        monitor = stack.kafka.add(new RulesMonitor(stack.kafka.kafka, stack.kafka.topics, Duration.ofMinutes(1)));
+        storeRules();
         Path security = writeSecurityFile("read-state");
         open = edge("open");
         secured = edge("secured", "security.file=" + security);
@@ -335,7 +342,7 @@ class NamedSubscriptionIT {
         awaitReceived(client, IN + "changing/follow=2", IN + "changing/follow=2");
 
         names.remove("changing");
-        writeFile();
+        storeRules();
         awaitServed(open, "following", Constraint::isSuspended);
         publish("follow", "3", FRANKFURT);
         publish("end", "", FRANKFURT);
@@ -387,9 +394,7 @@ class NamedSubscriptionIT {
     @Test
     @Tag("slow")
     void shouldFollowOfflineAndTakeTheDefinitionOfTheNextEdge() throws Exception {
-        Path otherFile =
-                Files.writeString(directory.resolve("other.yaml"), "subscriptions: {roaming: " + IN_ZONES + "}");
-        Edge other = edge("other", "devices.file=" + otherFile);
+        Edge other = edgeWithOlderRules("other", "roaming", IN_ZONES);
         MqttTestClient before =
                 stack.add(MqttTestClient.create(open.port(), "roamer")).startSession(600);
         before.subscribe(IN + "roaming/roam", QOS_1);
@@ -410,7 +415,7 @@ class NamedSubscriptionIT {
     @Tag("slow")
     void shouldServeAndFollowOnAFieldEdge() throws Exception {
         define("field", IN_PARIS);
-        FieldEdge field = stack.launch("field", "devices.file=" + file(), "security.reload=100ms");
+        FieldEdge field = stack.launch("field", "rules.file=" + file(), "security.reload=100ms");
         MqttTestClient client = stack.client(field.port(), "local");
         client.subscribe(IN + "field/#", QOS_1);
         client.publish("a", QOS_1, "1", "location", PARIS);
@@ -428,9 +433,8 @@ class NamedSubscriptionIT {
     @Test
     @Tag("slow")
     void shouldAuthorizeARoamingSessionForTheDefinitionOfTheNextEdge() throws Exception {
-        Path otherFile =
-                Files.writeString(directory.resolve("fenced.yaml"), "subscriptions: {zones: " + IN_PARIS + "}");
-        Edge other = edge("fenced", "devices.file=" + otherFile, "security.file=" + directory.resolve("security.yaml"));
+        Edge other =
+                edgeWithOlderRules("fenced", "zones", IN_PARIS, "security.file=" + directory.resolve("security.yaml"));
         MqttTestClient before =
                 stack.add(MqttTestClient.create(secured.port(), "guest")).startSession(600);
         before.subscribe(IN + "zones/public/#", QOS_1);
@@ -442,9 +446,21 @@ class NamedSubscriptionIT {
         awaitServed(other, "guest", Constraint::isSuspended);
     }
 
+    /** Starts an edge that has another definition of a name, because the newest rules exceed its limits. */
+    private Edge edgeWithOlderRules(String id, String name, String older, String... more) throws Exception {
+        String newer = names.getOrDefault(name, "");
+        names.remove("large");
+        define(name, older);
+        names.put("large", "{neighborhood: {stages: [{categories: [site]}, {from: [0], categories: [zone]}]}}");
+        define(name, newer);
+        return edge(
+                id,
+                Stream.concat(Stream.of("neighborhood.max-stages=1"), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
     private Edge edge(String id, String... more) throws Exception {
-        Map<String, String> settings =
-                new HashMap<>(Map.of("devices.file", file().toString(), "security.reload", "100ms", "mqtt.port", "0"));
+        Map<String, String> settings = new HashMap<>(Map.of("security.reload", "100ms", "mqtt.port", "0"));
         settings.putAll(ParentProcess.parseSettings(List.of(more)));
         settings.put("topics.prefix", stack.kafka.topics.prefix());
         settings.put("topics.partitions", "3");
@@ -467,18 +483,21 @@ class NamedSubscriptionIT {
     }
 
     private static Path file() {
-        return directory.resolve("devices.yaml");
+        return directory.resolve("rules.yaml");
     }
 
     private void define(String name, String properties) throws IOException {
         names.put(name, properties);
-        writeFile();
+        storeRules();
     }
 
-    private void writeFile() throws IOException {
+    /** Stores the definitions in Kafka, and in a file for a field edge. */
+    private void storeRules() throws IOException {
         StringBuilder yaml = new StringBuilder("subscriptions:\n");
         names.forEach((name, properties) -> yaml.append("  " + name + ": " + properties + "\n"));
         Files.move(Files.writeString(directory.resolve("next"), yaml), file(), StandardCopyOption.ATOMIC_MOVE);
+        long version = store.set(yaml.toString(), "").number();
+        await().until(() -> monitor.status().behind(version).stream().allMatch(edge -> edge.refusal() != null));
     }
 
     /** Publishes about one fixed entity, so that all publications stay in order. */

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-data")
 class OwnCityIT {
 
-    private static final String TRACKER_FILE =
+    private static final String RULES =
             """
             collections:
               sites: {geofences: {stages: [{categories: [site]}]}, distance: 20, topic: 'buses/#', detect: 'enter,exit'}
@@ -110,12 +110,12 @@ class OwnCityIT {
     }
 
     private ChildProcess up() throws Exception {
-        Path trackerFile = Files.writeString(directory.resolve("tracker.yaml"), TRACKER_FILE);
+        Path rules = Files.writeString(directory.resolve("rules.yaml"), RULES);
         Jvm up = Jvm.of("up", Hereabouts.class).small(1_024).arguments("up", "--set", "topics.partitions=2");
         for (String port : List.of("kafka", "mqtt", "http", "console")) {
             up.arguments("--set", port + ".port=0");
         }
-        return up.arguments("--set", "data=" + directory.resolve("data"), "--set", "tracker.file=" + trackerFile)
+        return up.arguments("--set", "data=" + directory.resolve("data"), "--set", "rules.file=" + rules)
                 .start();
     }
 

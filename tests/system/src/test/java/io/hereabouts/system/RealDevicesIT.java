@@ -53,7 +53,7 @@ class RealDevicesIT {
         }
         assertThat(lines).hasSize(4_279);
         try (Cluster cluster = new Cluster(directory)) {
-            EmbeddedStack stack = cluster.startStack(List.of(), "devices.file=../../docs/examples/devices.yaml");
+            EmbeddedStack stack = cluster.startStack(List.of(), "rules.file=../../docs/examples/devices.yaml");
             MqttTestClient subscriber = cluster.add(MqttTestClient.connected(stack.mqttPort(), "subscriber"));
             subscriber.subscribe("/hfp/#", MqttQos.AT_LEAST_ONCE, "geofence", POLYGON, "geofence-id", "polygon");
             subscriber.subscribe(

@@ -80,8 +80,8 @@ class SecuredKafkaIT {
     @Test
     void shouldDeliverThroughAKafkaThatAsksForAPasswordAndNeverLogIt() throws Exception {
         KafkaSecurity security = KafkaSecurity.make(directory);
-        Path trackerFile = Files.writeString(
-                directory.resolve("tracker.yaml"),
+        Path rules = Files.writeString(
+                directory.resolve("rules.yaml"),
                 "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: t, detect: enter}}");
         try (EmbeddedKafka kafka = EmbeddedKafka.launch(
                 directory.resolve("kafka"), 0, broker -> broker.putAll(security.brokerSettings()))) {
@@ -90,7 +90,7 @@ class SecuredKafkaIT {
                     Map.of(
                             "data", directory.toString(),
                             "mqtt.port", "0",
-                            "tracker.file", trackerFile.toString(),
+                            "rules.file", rules.toString(),
                             "kafka.bootstrap-servers", kafka.bootstrapServers(),
                             "kafka.settings-file", security.clientFile().toString()),
                     Map.of());

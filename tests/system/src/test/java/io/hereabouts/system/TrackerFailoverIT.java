@@ -27,7 +27,6 @@ import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URLEncoder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +42,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -122,10 +120,9 @@ class TrackerFailoverIT {
      * Starts everything but a tracker, and subscribes to all events. The edge of this stack advertises no address, so
      * its heartbeats do not advance the tracker's timers.
      */
-    private void startStack(String trackerFile, List<PhysicalEntity> world, String... more) throws Exception {
-        Path file = Files.writeString(directory.resolve("tracker.yaml"), trackerFile);
-        settings = Stream.concat(Stream.of("tracker.file=" + file), Stream.of(more))
-                .toArray(String[]::new);
+    private void startStack(String rules, List<PhysicalEntity> world, String... more) throws Exception {
+        cluster.applyRules(rules);
+        settings = more;
         stack = cluster.startStack(world, settings);
         cluster.add(MqttTestClient.connected(stack.mqttPort(), "office", events))
                 .subscribe("$hereabouts/events/#", AT_LEAST_ONCE);

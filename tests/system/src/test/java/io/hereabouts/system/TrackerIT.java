@@ -105,14 +105,14 @@ class TrackerIT {
                     "POLYGON ((%1$s %2$s, %3$s %2$s, %1$s %4$s, %1$s %2$s))"
                             .formatted(lon, lat, lon + 0.004, lat - 0.003)));
         }
-        file = Files.writeString(directory.resolve("tracker.yaml"), FILE);
+        file = Files.writeString(directory.resolve("rules.yaml"), FILE);
         Path security = Files.writeString(directory.resolve("security.yaml"), SECURITY);
         cluster = new Cluster(directory, 2);
         StackSettings settings = cluster.settings(
                 "security.reload=100ms",
                 "security.file=" + security,
                 "tracker.max-entities=" + MAX_ENTITIES,
-                "tracker.file=" + file);
+                "rules.file=" + file);
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         OpsEndpoint endpoint = cluster.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
         metrics = endpoint.metrics();
@@ -224,7 +224,9 @@ class TrackerIT {
     void shouldKeepTheLastGoodFileWhenABadOneIsSaved() throws Exception {
         Files.writeString(file, FILE.replace("after: 3", "after: soon"));
 
-        await().until(() -> metrics.counter("hereabouts.tracker.reloads", "outcome", "refused")
+        await().until(() -> metrics.get("hereabouts.edge.devices.reloads")
+                        .tag("outcome", "refused")
+                        .counter()
                         .count()
                 > 0);
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A readable report of the values that the devices file derives from a message. A value that is not derived is null.
+ * A readable report of the values that a publish rule derives from a message. A value that is not derived is null.
  * Immutable.
  *
  * @param rule the name of the first rule that matches

@@ -24,7 +24,7 @@ public record SubscriptionChecks(String subscription, List<Step> steps) {
         if (subscription.constraint().isByTopic()) {
             return subscription.subscribed()
                     + (subscription.constraint().isSuspended() ? ", suspended after a change of" : ", as in")
-                    + " devices.file, on edge " + edge;
+                    + " the rules, on edge " + edge;
         }
         String what = subscription
                 .name()

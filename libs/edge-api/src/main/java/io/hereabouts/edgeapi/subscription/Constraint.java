@@ -86,7 +86,7 @@ public sealed interface Constraint {
     }
 
     /**
-     * A constraint that matches nothing. It replaces the constraint of a named subscription from the devices file while
+     * A constraint that matches nothing. It replaces the constraint of a named subscription while
      * that subscription cannot be served.
      */
     record Suspended(Name id) implements Named {
@@ -207,7 +207,7 @@ public sealed interface Constraint {
     }
 
     /**
-     * Returns whether this is a named subscription from the devices file, which the client has selected by a topic
+     * Returns whether this is a named subscription, which the client has selected by a topic
      * prefix. The messages that the client receives have the same prefix.
      */
     default boolean isByTopic() {

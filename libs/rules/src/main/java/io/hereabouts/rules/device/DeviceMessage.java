@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A PUBLISH or a will as input for the rules of the devices file. The payload is parsed only when a rule first needs
+ * A PUBLISH or a will as input for the publish rules. The payload is parsed only when a rule first needs
  * it. Not thread-safe.
  */
 public final class DeviceMessage {

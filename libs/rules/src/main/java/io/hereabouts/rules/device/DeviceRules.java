@@ -8,6 +8,7 @@ import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,22 +17,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parsed contents of a devices file. Immutable.
+ * The rules that an edge applies. Immutable.
  *
- * @param publish the publish rules, in the order of the file
+ * @param publish the publish rules, in the order of the document
  * @param subscriptions the named subscriptions, by name. A name is one topic level, and is also used as the
  *     subscription's {@code neighborhood-id} or {@code geofence-id}.
  */
 public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParser.Valid> subscriptions) {
 
-    /** The empty contents, for an edge without a devices file. */
+    /** The rules of an edge that has none. */
     public static final DeviceRules NONE = new DeviceRules(List.of(), Map.of());
 
     /**
-     * The keys of a named subscription in the file. They are the user property names without
+     * The keys of a named subscription. They are the user property names without
      * {@code mqtt.property-prefix}, even if that is set.
      */
     private static final UserPropertyNames KEYS = UserPropertyNames.DEFAULT;
+
+    /** The maximum number of publish rules, because an edge may have to try all of them for each message. */
+    private static final int MAX_PUBLISH_RULES = 500;
+
+    private static final int MAX_SUBSCRIPTIONS = 1_000;
 
     public DeviceRules {
         publish = List.copyOf(publish);
@@ -41,8 +47,15 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
     /** Reads the keys {@code publish} and {@code subscriptions}. Problems are recorded in the document. */
     public static DeviceRules read(StrictObject document, DescriptorLimits limits) {
         ConstraintParser parser = new ConstraintParser(limits, KEYS);
-        List<PublishRule> rules =
-                document.list("publish").stream().map(PublishRule::new).toList();
+        document.limitSize("publish", MAX_PUBLISH_RULES).limitSize("subscriptions", MAX_SUBSCRIPTIONS);
+        List<PublishRule> rules = new ArrayList<>();
+        Map<String, String> pathsByTopic = new HashMap<>();
+        for (StrictObject written : document.list("publish")) {
+            rules.add(new PublishRule(written));
+            written.text("topic")
+                    .map(topic -> pathsByTopic.putIfAbsent(topic, written.path()))
+                    .ifPresent(first -> written.problem("topic", "never applies, because " + first + " has it too"));
+        }
         Map<String, ConstraintParser.Valid> named = new HashMap<>();
         document.objectsByName("subscriptions").forEach((name, written) -> subscription(name, written, parser)
                 .ifPresent(valid -> named.put(name, valid)));

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of {@code publish} in the devices file. It derives the entity and the location of a message from its topic
+ * An entry of {@code publish} in the document of rules. It derives the entity and the location of a message from its topic
  * name, its payload and its publisher. Immutable.
  */
 public final class PublishRule {

@@ -150,10 +150,14 @@ public final class ConsumerGroups {
         if (!oldest.equals(current)) {
             lag += lag(current.trackerGroup(), current.publications());
         }
-        List<TrackerStatus> statuses = TrackerStatus.of(admin.listConsumerGroupOffsets(current.eventForwarderGroup())
+        return new Trackers(oldest.trackerGroup(), members(oldest.trackerGroup()), lag, trackerStatuses(current));
+    }
+
+    /** Returns the distinct statuses that the trackers have last reported, even if no tracker is running now. */
+    public List<TrackerStatus> trackerStatuses(TopicCatalogue topics) throws ExecutionException, InterruptedException {
+        return TrackerStatus.of(admin.listConsumerGroupOffsets(topics.eventForwarderGroup())
                 .partitionsToOffsetAndMetadata()
                 .get()
                 .values());
-        return new Trackers(oldest.trackerGroup(), members(oldest.trackerGroup()), lag, statuses);
     }
 }

@@ -32,10 +32,21 @@ public final class EdgeRegistry {
      * @param http the {@code host:port} of the edge's HTTP endpoint, or an empty string while the edge has none
      * @param generation the generation to which the edge writes publications
      * @param ready the generation in which all interests of the edge are active
+     * @param rulesVersion the version of the rules that the edge uses; 0 for none
+     * @param rulesRefusal the reason why the edge has refused newer rules, or an empty string
      * @param offset the offset of the heartbeat in the Kafka topic {@code edges}
      * @param appendedAt the log append time of the heartbeat, in epoch milliseconds
      */
-    public record Lease(String run, String host, String http, int generation, int ready, long offset, long appendedAt) {
+    public record Lease(
+            String run,
+            String host,
+            String http,
+            int generation,
+            int ready,
+            long rulesVersion,
+            String rulesRefusal,
+            long offset,
+            long appendedAt) {
 
         /**
          * Returns the time since the last heartbeat, which is never negative.
@@ -124,6 +135,8 @@ public final class EdgeRegistry {
                         lease.getHttp(),
                         lease.getGeneration(),
                         lease.getReady(),
+                        lease.getRulesVersion(),
+                        lease.getRulesRefusal(),
                         offset,
                         appendedAt));
         return new EdgeEvent(edge, EdgeEvent.Kind.HEARTBEAT);

@@ -1,55 +1,68 @@
 package io.hereabouts.runtime.kafka;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status that a tracker reports to {@code hereabouts doctor}, the console and the other trackers. A tracker commits
- * its status as the metadata of its offsets in the Kafka topic {@code events}. The status of a stopped tracker is
- * therefore overwritten when another tracker takes over its partitions. Immutable.
+ * The status that a tracker reports to {@code hereabouts doctor} and the console. A tracker commits its status as the
+ * metadata of its offsets in the Kafka topic {@code events}. The status of a stopped tracker is therefore overwritten
+ * when another tracker takes over its partitions. Immutable.
  *
- * @param file a digest of the rules in effect, which is the same for two files that differ only in their layout
+ * @param name identifies the tracker's process, as {@code pid@host}
+ * @param version the version of the rules in use; 0 for none
+ * @param refusal the reason why the tracker has refused a newer version
  * @param full a message that says whose new entities the tracker ignores; empty if it accepts all new entities
- * @param problems one message for each rule of the file that is not in effect or cannot cause events
  */
-public record TrackerStatus(String file, Optional<String> full, List<String> problems) {
+public record TrackerStatus(
+        String name, long version, Optional<String> refusal, Optional<String> full, List<RuleProblem> problems) {
 
-    /** The error message for the case that the running trackers use different rules; see {@link #differ}. */
-    public static final String DIFFERENT_FILES =
-            "The running trackers use different rules, so some entities get no events or wrong events; give all trackers the same tracker.file";
+    /** Kafka allows 4,096 bytes of metadata by default. The rest is left for the note on omitted problems. */
+    private static final int MAX_BYTES = 3_900;
 
-    /**
-     * The maximum length of a status in the metadata of an offset. Kafka allows 4,096 bytes by default, and a character
-     * takes up to three bytes.
-     */
-    private static final int MAX_CHARACTERS = 1_300;
+    /** The length to which each text is shortened, so that all but the problems always fit. */
+    private static final int MAX_CHARACTERS = 400;
 
-    /** The beginning of the line of the metadata that contains {@link #full}. */
-    private static final String FULL = "full: ";
+    private static final JsonMapper JSON = new JsonMapper();
 
     /** Reads the distinct statuses from the committed offsets of the event forwarders' consumer group. */
     public static List<TrackerStatus> of(Collection<@Nullable OffsetAndMetadata> committed) {
         return committed.stream()
                 .filter(Objects::nonNull)
-                .map(offset -> offset.metadata().lines().toList())
-                .filter(lines -> !lines.isEmpty())
-                .map(TrackerStatus::parse)
+                .flatMap(offset -> parse(offset.metadata()).stream())
                 .distinct()
                 .toList();
     }
 
-    private static TrackerStatus parse(List<String> lines) {
-        Optional<String> full = lines.stream()
-                .filter(line -> line.startsWith(FULL))
-                .map(line -> line.substring(FULL.length()))
-                .findFirst();
-        return new TrackerStatus(lines.get(0), full, lines.subList(full.isPresent() ? 2 : 1, lines.size()));
+    /** Returns empty for metadata that is not a status, such as that of version 2.0.0. */
+    private static Optional<TrackerStatus> parse(String metadata) {
+        try {
+            return Optional.of(JSON.readTree(metadata))
+                    .filter(JsonNode::isObject)
+                    .map(json -> new TrackerStatus(
+                            json.path("name").asText(),
+                            json.path("version").asLong(),
+                            Optional.ofNullable(json.path("refusal").textValue()),
+                            Optional.ofNullable(json.path("full").textValue()),
+                            json.path("problems")
+                                    .valueStream()
+                                    .map(each -> new RuleProblem(
+                                            each.path(0).asText(),
+                                            each.path(1).asText(),
+                                            each.path(2).asText()))
+                                    .toList()));
+        } catch (JsonProcessingException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the message of one tracker that ignores new entities, or empty if none of the trackers does. */
@@ -57,17 +70,28 @@ public record TrackerStatus(String file, Optional<String> full, List<String> pro
         return statuses.stream().flatMap(status -> status.full.stream()).findFirst();
     }
 
-    /** Returns whether the trackers with these statuses use different rules. */
-    public static boolean differ(List<TrackerStatus> statuses) {
-        return statuses.stream().map(TrackerStatus::file).distinct().count() > 1;
+    /** Returns this status as the metadata of an offset. If not all problems fit, the last one that fits says so. */
+    public String toMetadata() {
+        ObjectNode json = JSON.createObjectNode().put("name", name).put("version", version);
+        refusal.ifPresent(text -> json.put("refusal", brief(text)));
+        full.ifPresent(text -> json.put("full", brief(text)));
+        ArrayNode list = json.putArray("problems");
+        for (RuleProblem problem : problems) {
+            list.addArray().add(problem.key()).add(problem.name()).add(brief(problem.text()));
+            if (json.toString().getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
+                list.remove(list.size() - 1);
+                if (list.path(list.size() - 1) instanceof ArrayNode last) {
+                    int omitted = problems.size() - list.size();
+                    last.set(2, last.path(2).asText() + " (the tracker's log has " + omitted + " more problems)");
+                }
+                break;
+            }
+        }
+        return json.toString();
     }
 
-    /** Returns this status as the metadata of an offset. Problems that do not fit are cut off. */
-    public String toMetadata() {
-        String text = Stream.of(Stream.of(file), full.map(FULL::concat).stream(), problems.stream())
-                .flatMap(lines -> lines)
-                .map(line -> line.replaceAll("\\s+", " "))
-                .collect(Collectors.joining("\n"));
-        return text.substring(0, Math.min(MAX_CHARACTERS, text.length()));
+    private static String brief(String text) {
+        String line = text.replaceAll("[\\s\\p{Cntrl}]+", " ");
+        return line.length() <= MAX_CHARACTERS ? line : line.substring(0, MAX_CHARACTERS) + "…";
     }
 }

@@ -33,11 +33,21 @@ final class SettingNames {
     private static final String WHY_REMOVED =
             "routers no longer use transactions, because edges discard duplicates; delete this setting";
 
+    /** The settings of version 2.0.0 that the document of rules has replaced. */
+    private static final List<String> REPLACED = List.of("devices.file", "tracker.file");
+
+    private static final String USE_RULES =
+            " was removed: put the keys of both old files into one file, and store it with 'hereabouts rules apply"
+                    + " FILE'; for 'up' and a field edge, you can set rules.file instead";
+
     private SettingNames() {}
 
     static String describeUnknown(String key) {
         if (REMOVED.contains(key)) {
             return key + " was removed: " + WHY_REMOVED;
+        }
+        if (REPLACED.contains(key)) {
+            return key + USE_RULES;
         }
         return key + " is not a setting" + Spelling.didYouMean(suggest(key)) + "; see docs/reference/configuration.md";
     }
@@ -45,6 +55,18 @@ final class SettingNames {
     /** Returns the setting that an unknown key resembles, such as {@code mqtt.port} for {@code mqtt.prot}. */
     static Optional<String> suggest(String key) {
         return suggest(key, UnaryOperator.identity());
+    }
+
+    /**
+     * Returns an error for each environment variable that names an old file of rules. A warning would not do, because
+     * the process would run without these rules.
+     */
+    static List<String> errors(Set<String> variables) {
+        return REPLACED.stream()
+                .map(key -> VARIABLE_PREFIX + asVariable(key))
+                .filter(variables::contains)
+                .map(variable -> variable + USE_RULES)
+                .toList();
     }
 
     /**

@@ -31,7 +31,7 @@ public interface StackSettings {
 
     Security security();
 
-    Devices devices();
+    Rules rules();
 
     Edge edge();
 
@@ -194,16 +194,15 @@ public interface StackSettings {
         /** The security file, which contains the users and their ACLs. If absent, every client may do everything. */
         Optional<Path> file();
 
-        /** The interval at which the security file, the devices file and the tracker file are checked for changes. */
+        /** The interval at which the security file and {@code rules.file} are checked for changes. */
         @WithDefault("5s")
         Duration reload();
     }
 
-    /** The settings for MQTT clients that cannot send user properties, such as MQTT 3 devices. */
-    interface Devices {
+    interface Rules {
         /**
-         * The devices file, whose rules derive entities and locations from messages, and which defines named
-         * subscriptions. If absent, there are no such rules and subscriptions.
+         * The file that owns the rules of {@code hereabouts up} or of a field edge. If absent, {@code up} uses the rules
+         * that are stored in Kafka, and a field edge has none.
          */
         Optional<Path> file();
     }
@@ -453,9 +452,6 @@ public interface StackSettings {
 
     /** The settings of the tracker, which keeps the latest state of each entity and publishes its events. */
     interface Tracker {
-        /** The file with geofence collections and silence rules; absent: the tracker only keeps the latest state. */
-        Optional<Path> file();
-
         /** The time for which the state of an entity is kept after its last publication. */
         @WithDefault("30d")
         Duration retention();

@@ -39,6 +39,10 @@ public final class StrictObject {
 
     private static final int MAX_QUOTED_CHARACTERS = 60;
 
+    // No lines are recorded below a longer path, because each value there would cost a copy of that path.
+    private static final int MAX_PATH_CHARACTERS = 400;
+    private static final int MAX_PATH_DEPTH = 10;
+
     /**
      * The state that all objects of one document share.
      *
@@ -91,7 +95,12 @@ public final class StrictObject {
             root = mapper.readTree(text);
             while (tokens.nextToken() != null) {
                 int line = tokens.currentTokenLocation().getLineNr();
-                file.lines.putIfAbsent(pathOf(tokens.getParsingContext()), line);
+                String path = pathOf(tokens.getParsingContext());
+                file.lines.putIfAbsent(path, line);
+                if (path.length() > MAX_PATH_CHARACTERS
+                        || tokens.getParsingContext().getNestingDepth() > MAX_PATH_DEPTH) {
+                    tokens.skipChildren();
+                }
             }
         } catch (JsonProcessingException e) {
             // The indented lines of the parser's message quote the document, which may contain secrets.
@@ -161,6 +170,18 @@ public final class StrictObject {
     /** Records a problem for each of the keys that is absent, and returns this object. */
     public StrictObject require(String... keys) {
         Stream.of(keys).filter(key -> !has(key)).forEach(key -> problem(key, "is missing"));
+        return this;
+    }
+
+    /**
+     * Records a problem if the list or object under a key has more than {@code max} entries. The key then counts as
+     * absent, so that no time is spent on the entries. Returns this object.
+     */
+    public StrictObject limitSize(String key, int max) {
+        if (node.path(key).size() > max) {
+            problem(key, "has " + node.path(key).size() + " entries, expected at most " + max);
+            node.remove(key);
+        }
         return this;
     }
 

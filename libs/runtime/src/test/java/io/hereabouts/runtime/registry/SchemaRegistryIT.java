@@ -153,7 +153,7 @@ class SchemaRegistryIT {
                     .get();
         }
         List<String> expected = all.stream()
-                .filter(topic -> !topic.name().equals(topics.deadLetters()))
+                .filter(topic -> !List.of(topics.deadLetters(), topics.rules()).contains(topic.name()))
                 .map(topic -> topic.name() + "-value")
                 .toList();
         SchemaRegistryClient client = client();

@@ -82,6 +82,14 @@ class SettingsTest {
     }
 
     @Test
+    void shouldRefuseTheOldFilesOfRulesWithAdvice() {
+        assertThatThrownBy(() -> Settings.load(Optional.empty(), Map.of("devices.file", "a.yaml"), Map.of()))
+                .hasMessageContainingAll("devices.file was removed", "hereabouts rules apply");
+        assertThatThrownBy(() -> Settings.load(Optional.empty(), Map.of(), Map.of("HEREABOUTS_TRACKER_FILE", "a.yaml")))
+                .hasMessageContainingAll("HEREABOUTS_TRACKER_FILE was removed", "hereabouts rules apply");
+    }
+
+    @Test
     void shouldExplainARemovedSetting() {
         assertThatThrownBy(
                         () -> Settings.load(Optional.empty(), Map.of("router.guarantee", "exactly_once_v2"), Map.of()))

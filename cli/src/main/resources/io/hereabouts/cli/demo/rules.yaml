@@ -1,4 +1,4 @@
-# The tracker file of the demo. Only buses publish on vehicles/#, so a detector never enters a site.
+# The rules of the demo. Only buses publish on vehicles/#, so a detector never enters a site.
 collections:
   stops:
     geofences: {stages: [{categories: [site/stop]}]}

@@ -1,0 +1,35 @@
+package io.hereabouts.rules.store;
+
+import io.hereabouts.runtime.kafka.RuleProblem;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the running edges and trackers report about the rules. Immutable.
+ *
+ * @param problems the distinct problems of single rules
+ */
+public record RulesStatus(List<Follower> processes, List<RuleProblem> problems) {
+
+    /**
+     * A running process that follows the rules.
+     *
+     * @param kind {@code edge} or {@code tracker}
+     * @param name the id of an edge, or the {@code pid@host} of a tracker
+     * @param version the version in use; 0 for none
+     * @param refusal the reason why the process has refused newer rules; null if it has refused none
+     */
+    public record Follower(String kind, String name, long version, @Nullable String refusal) {
+
+        @Override
+        public String toString() {
+            return kind + " " + name + (version == 0 ? " uses no rules" : " uses version " + version)
+                    + (refusal == null ? "" : ", because " + refusal);
+        }
+    }
+
+    /** Returns the processes that use neither this version nor a newer one. */
+    public List<Follower> behind(long version) {
+        return processes.stream().filter(each -> each.version() < version).toList();
+    }
+}

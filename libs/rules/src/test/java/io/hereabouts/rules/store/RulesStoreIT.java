@@ -1,0 +1,96 @@
+package io.hereabouts.rules.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.kafka.TestKafka;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class RulesStoreIT {
+
+    private final Started started = new Started();
+    private final TestKafka shared = started.add(TestKafka.shared());
+    private final KafkaConnection kafka = new KafkaConnection(shared.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
+    private final TopicCatalogue topics = new TopicCatalogue(shared.prefix(), 1, (short) 1, Duration.ofDays(1));
+    private final RulesStore store = started.add(new RulesStore(kafka, topics));
+
+    @BeforeEach
+    void createTopic() throws Exception {
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            admin.create(topics.fixed().stream()
+                    .filter(topic -> topic.name().equals(topics.rules()))
+                    .toList());
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        started.close();
+    }
+
+    @Test
+    void shouldStoreExactlyOneOfSeveralChangesToTheSameVersion() throws Exception {
+        RulesFollower follower = follow();
+        RulesVersion base = store.set("{}", "ann");
+        ExecutorService threads = Executors.newCachedThreadPool();
+        started.add(threads::shutdownNow);
+
+        List<Future<Optional<RulesVersion>>> results = threads.invokeAll(Stream.of("bob", "cat", "dan", "eve")
+                .<Callable<Optional<RulesVersion>>>map(user -> {
+                    RulesStore own = started.add(new RulesStore(kafka, topics));
+                    return () -> own.compareAndSet(base, silence(user), user);
+                })
+                .toList());
+
+        RulesVersion winner = store.newest();
+        assertThat(results).map(Future::get).filteredOn(Optional::isPresent).containsExactly(Optional.of(winner));
+        assertThat(winner.text()).isEqualTo(silence(winner.user()));
+        assertThat(store.set(winner.text(), "ann")).isEqualTo(winner);
+        assertThat(store.versions()).containsExactly(winner, base);
+        await().until(() -> follower.current().version().equals(winner));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepTheRulesInUseAndFollowARecreatedTopic() throws Exception {
+        Stream.of("a", "b", "c").forEach(name -> store.set(silence(name), ""));
+        RulesFollower follower = follow();
+
+        try (Admin admin = Admin.create(kafka.base("test"))) {
+            admin.deleteTopics(List.of(topics.rules())).all().get();
+            await().until(() -> !admin.listTopics().names().get().contains(topics.rules()));
+        }
+        createTopic();
+
+        assertThat(store.newest()).isEqualTo(RulesVersion.NONE);
+        assertThat(follower.current().version().text()).isEqualTo(silence("c"));
+        RulesVersion first = store.set(silence("d"), "");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> follower.current().version().equals(first));
+    }
+
+    private RulesFollower follow() {
+        return started.add(new RulesFollower(kafka, "test", topics, DescriptorLimits.DEFAULT, outcome -> {}));
+    }
+
+    private static String silence(String name) {
+        return "silence: {" + name + ": {after: 5}}";
+    }
+}

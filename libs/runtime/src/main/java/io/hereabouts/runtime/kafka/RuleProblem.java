@@ -1,0 +1,17 @@
+package io.hereabouts.runtime.kafka;
+
+/**
+ * The reason why a valid rule does not do what its author expects, as a tracker reports it in its
+ * {@link TrackerStatus}. Immutable.
+ *
+ * @param key the key of the document under which the rule is, such as {@code collections}
+ * @param name the name of the rule
+ * @param text a predicate whose subject is the rule, such as {@code has no geofences yet}
+ */
+public record RuleProblem(String key, String name, String text) {
+
+    @Override
+    public String toString() {
+        return key + "." + name + " " + text;
+    }
+}
