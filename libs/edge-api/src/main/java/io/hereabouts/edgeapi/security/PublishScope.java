@@ -2,6 +2,7 @@ package io.hereabouts.edgeapi.security;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.hereabouts.edgeapi.security;
 
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Template;
 import io.hereabouts.model.topic.TopicFilter;
@@ -26,7 +27,7 @@ record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean 
     record PublishGrant(
             List<Template> topics,
             boolean anything,
-            List<EntityPattern.Form> ids,
+            List<EntityPatternForm> ids,
             List<Category> categories,
             List<NeighborhoodDescriptor> neighborhoods) {
 

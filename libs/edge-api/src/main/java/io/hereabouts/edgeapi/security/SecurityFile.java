@@ -98,11 +98,11 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         for (StrictObject grant : written.list("publish")) {
             boolean anything = grant.is("about", "anything");
             Optional<StrictObject> about = anything ? Optional.empty() : grant.object("about");
-            List<EntityPattern.Form> ids = new ArrayList<>();
+            List<EntityPatternForm> ids = new ArrayList<>();
             List<Category> categories = new ArrayList<>();
             List<NeighborhoodDescriptor> neighborhoodsOf = new ArrayList<>();
             about.ifPresent(a -> {
-                ids.addAll(a.allParsed("entities", EntityPattern.Form::parse));
+                ids.addAll(a.allParsed("entities", EntityPatternForm::parse));
                 categories.addAll(a.allParsed("categories", Category::of));
                 neighborhoodsOf.addAll(neighborhoodsOf(a, named));
                 if (neighborhoodsOf.stream().anyMatch(each -> each.movingStage().isPresent())) {

@@ -1,0 +1,27 @@
+package io.hereabouts.edgeapi.security;
+
+import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.model.text.Template;
+
+/**
+ * An {@link EntityPattern} as it is written in the security file, before its variables are filled in. A {@code *} in
+ * the value of a variable is not a wildcard.
+ */
+record EntityPatternForm(Template template, boolean prefix) {
+
+    /**
+     * Parses a pattern such as {@code bus-7} or <code>${username}/*</code>.
+     *
+     * @throws IllegalArgumentException if the pattern is empty, has an unknown variable, or has {@code *} directly
+     *     after a variable
+     */
+    static EntityPatternForm parse(String written) {
+        EntityPattern pattern = EntityPattern.parse(written);
+        if (pattern.prefix() && pattern.text().endsWith("}")) {
+            throw new IllegalArgumentException(
+                    "has '*' after a variable, which would also match longer names of other clients; put '/'"
+                            + " between them");
+        }
+        return new EntityPatternForm(GrantVariables.parse(pattern.text()), pattern.prefix());
+    }
+}
