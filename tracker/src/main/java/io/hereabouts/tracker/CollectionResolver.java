@@ -49,6 +49,7 @@ final class CollectionResolver {
     private record Attempt(CollectionRule rule, Footprint footprint, long endedAt, boolean isRetried) {}
 
     private final WorldModel world;
+    private final MovingEntities.Source positions;
     private final int maxGeofences;
     private final Predicate<RuleSet> isSuperseded;
     private final Map<String, Attempt> attempts = new HashMap<>();
@@ -69,8 +70,10 @@ final class CollectionResolver {
      * @param maxGeofences the maximum number of geofences in all collections together, which bounds their memory
      * @param isSuperseded tests whether newer rules have arrived, so that no more time is spent on the given ones
      */
-    CollectionResolver(WorldModel world, int maxGeofences, Predicate<RuleSet> isSuperseded) {
+    CollectionResolver(
+            WorldModel world, MovingEntities.Source positions, int maxGeofences, Predicate<RuleSet> isSuperseded) {
         this.world = world;
+        this.positions = positions;
         this.maxGeofences = maxGeofences;
         this.isSuperseded = isSuperseded;
     }
@@ -121,6 +124,9 @@ final class CollectionResolver {
                         rule -> before == null ? 0 : sizeOf(before.collections().get(rule.name())))
                 .sum();
         for (CollectionRule rule : file.collections()) {
+            if (rule.isMoving()) {
+                continue;
+            }
             GeofenceCollection last =
                     before == null ? null : before.collections().get(rule.name());
             GeofenceCollection next = last;
@@ -137,7 +143,7 @@ final class CollectionResolver {
             }
         }
         long epoch = before == null ? 0 : before.epoch() + (hasChanged ? 1 : 0);
-        Rules next = new Rules(file, Map.copyOf(collections), epoch);
+        Rules next = new Rules(file, Map.copyOf(collections), followMoving(file), epoch);
         attempts.putAll(attempted);
         List.of(attempts, failures, warnings)
                 .forEach(byName -> byName.keySet().removeIf(name -> !next.definesCollection(name)));
@@ -148,6 +154,28 @@ final class CollectionResolver {
 
     private static int sizeOf(@Nullable GeofenceCollection collection) {
         return collection == null ? 0 : collection.size();
+    }
+
+    /** Returns the moving geofences of the rules. If these collections have changed, waits for their positions. */
+    private MovingEntities followMoving(RuleSet file) throws InterruptedException {
+        List<CollectionRule> wanted =
+                file.collections().stream().filter(CollectionRule::isMoving).toList();
+        MovingEntities moving = rules == null ? MovingEntities.NONE : rules().moving();
+        if (!moving.rules().equals(wanted)) {
+            moving = positions.follow(wanted);
+        }
+        for (MovingGeofences collection : moving.collections()) {
+            failures.remove(collection.rule().name());
+            attempts.remove(collection.rule().name());
+            warn(collection.rule(), collection.warning());
+        }
+        return moving;
+    }
+
+    private void warn(CollectionRule rule, String warning) {
+        if (!warning.equals(warnings.put(rule.name(), warning)) && !warning.isEmpty()) {
+            LOG.warn("Collection {} {}", rule.name(), warning);
+        }
     }
 
     private boolean isOutdated(CollectionRule rule, List<WorldChange> changes) {
@@ -167,7 +195,7 @@ final class CollectionResolver {
             CollectionRule rule, @Nullable GeofenceCollection last, int free, Map<String, Attempt> attempted)
             throws WorldUnavailableException {
         try {
-            Resolution resolution = world.resolve(rule.geofences());
+            Resolution resolution = world.resolve(rule.descriptor());
             if (resolution.selected().size() > free) {
                 throw UnresolvableException.tooManyTogether(
                         resolution.selected().size(), free);
@@ -186,7 +214,7 @@ final class CollectionResolver {
                     rule.name(),
                     new Attempt(
                             rule,
-                            Footprint.unknown(rule.geofences()),
+                            Footprint.unknown(rule.descriptor()),
                             System.nanoTime(),
                             e.reason() == UnresolvableException.Reason.TOO_SLOW
                                     || e.reason() == UnresolvableException.Reason.TOO_MANY_ENTITIES));
@@ -219,7 +247,7 @@ final class CollectionResolver {
                             ? ", because they have no geometry"
                             : ", because they are not areas; set 'distance' to use points and lines");
         } else if (members.isEmpty()) {
-            String causes = CategoryWarning.line(CategoryWarning.in(rule.geofences(), resolution, world));
+            String causes = CategoryWarning.line(CategoryWarning.in(rule.descriptor(), resolution, world));
             warning = "has no geofences yet" + (causes.isEmpty() ? "" : ": " + causes);
         }
         if (warning.isEmpty()) {
@@ -231,9 +259,7 @@ final class CollectionResolver {
                     .findFirst()
                     .orElse("");
         }
-        if (!warning.equals(warnings.put(rule.name(), warning)) && !warning.isEmpty()) {
-            LOG.warn("Collection {} {}", rule.name(), warning);
-        }
+        warn(rule, warning);
         return new GeofenceCollection(rule, members);
     }
 }

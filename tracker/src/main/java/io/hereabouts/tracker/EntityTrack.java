@@ -154,6 +154,16 @@ final class EntityTrack {
         }
     }
 
+    /** Ends the visits to moving geofences whose positions are known to have become stale, or to be forgotten. */
+    void exitStale(Uptime uptime) {
+        live.exitStale(uptime.before(rules.moving().completeUntil()));
+    }
+
+    /** Returns how far the positions must be complete for {@link #exitStale} to end a visit, or {@link #NEVER}. */
+    long nextStale(Uptime uptime) {
+        return live.nextStale(uptime);
+    }
+
     boolean isDwellDue(Uptime uptime) {
         return live.nextDue(uptime) <= uptime.until();
     }

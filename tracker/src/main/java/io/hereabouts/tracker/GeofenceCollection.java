@@ -62,6 +62,15 @@ final class GeofenceCollection {
             this.properties = Map.copyOf(copied);
         }
 
+        /** Creates the geofence of a moving entity, as it is at one moment. */
+        Member(CollectionRule rule, String id, Circle circle) {
+            this.rule = rule;
+            this.id = id;
+            this.geometry = circle.center().point();
+            this.properties = Map.of();
+            this.area = circle;
+        }
+
         /**
          * Returns whether an entity encloses an area, so that it can be a geofence. A point or a line qualifies only if
          * the collection has a distance, which extends it to an area.

@@ -77,6 +77,10 @@ final class GeofenceVisits {
         return new GeofenceVisits(entity, /* isReplayed= */ true, /* now= */ Long.MIN_VALUE, events);
     }
 
+    boolean isReplayed() {
+        return isReplayed;
+    }
+
     List<TrackerEvent> events() {
         return events;
     }
@@ -90,7 +94,7 @@ final class GeofenceVisits {
         return new StateFix(next.lon(), next.lat(), (float) fix.accuracy(), next.time());
     }
 
-    private static LastFix lastFix(@Nullable StateFix fix) {
+    static LastFix lastFix(@Nullable StateFix fix) {
         return fix == null ? LastFix.NONE : new LastFix(fix.getLon(), fix.getLat(), fix.getTime());
     }
 
@@ -266,13 +270,18 @@ final class GeofenceVisits {
      * @param latest the entity's latest fix on any topic name
      */
     CollectionTrack exitRemoved(CollectionTrack track, Predicate<String> isRemoved, StateFix latest) {
+        return exit(track, isRemoved, latest, "removed");
+    }
+
+    /** Like {@link #exitRemoved}, but the events have the given reason. */
+    CollectionTrack exit(CollectionTrack track, Predicate<String> isRemoved, StateFix latest, String reason) {
         List<CollectionVisit> remaining = new ArrayList<>();
         for (CollectionVisit visit : track.getVisits()) {
             if (!isRemoved.test(visit.getGeofence())) {
                 remaining.add(visit);
             } else if (track.getDetectsExit()) {
                 emit(Event.EXIT, track.getCollection(), visit, timeOfChange(latest), track.getFix())
-                        .put("reason", "removed");
+                        .put("reason", reason);
             }
         }
         return remaining.size() == track.getVisits().size() ? track : withVisits(track, remaining);
@@ -353,7 +362,7 @@ final class GeofenceVisits {
         return Objects.requireNonNull(collection.member(visit.getGeofence()));
     }
 
-    private static Location locationOf(StateFix fix) {
+    static Location locationOf(StateFix fix) {
         return new Location(fix.getLon(), fix.getLat());
     }
 
@@ -361,7 +370,7 @@ final class GeofenceVisits {
         return one.getLon() == other.getLon() && one.getLat() == other.getLat();
     }
 
-    private static CollectionTrack withVisits(CollectionTrack track, List<CollectionVisit> visits) {
+    static CollectionTrack withVisits(CollectionTrack track, List<CollectionVisit> visits) {
         return new CollectionTrack(
                 track.getCollection(),
                 track.getFix(),

@@ -7,14 +7,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules together with the geofences of their collections, as they apply at one moment. Immutable.
+ * The rules together with the geofences of their collections, as they apply at one moment. Immutable, except for the
+ * positions in {@code moving}.
  *
  * @param collections the resolved collections by name. A collection is missing until it has been resolved
  *     once.
+ * @param moving the collections with moving geofences, which are not among {@code collections}. Their geofences move
+ *     without a new epoch.
  * @param epoch a number that increases with each change that can affect stored entities: new rules, or a change of
  *     a collection's geofences
  */
-record Rules(RuleSet file, Map<String, GeofenceCollection> collections, long epoch) {
+record Rules(RuleSet file, Map<String, GeofenceCollection> collections, MovingEntities moving, long epoch) {
 
     /** Returns whether the rules define a collection with this name, even if it has not been resolved yet. */
     boolean definesCollection(String name) {

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.PunctuationType;
@@ -99,6 +100,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private EntityStore store;
     private TimerQueue timers;
 
+    /** The timers for visits to moving geofences. They have a clock of their own, which waits for all partitions. */
+    private TimerQueue staleTimers;
+
     /**
      * The entities whose last change is not yet in the Kafka topic {@code state}, with the time of the first such
      * change, the oldest first. A punctuation writes an entity only a second after that time, because it is cheaper if
@@ -143,6 +147,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             store.flush();
             commits.prepare();
         });
+        staleTimers = new TimerQueue();
         timers = new TimerQueue();
         unwritten = new LinkedHashMap<>();
         sweepPosition = null;
@@ -279,7 +284,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         } else {
             unwritten.putIfAbsent(entity, now);
         }
-        timers.checkBy(entity, track.nextDue(clock.latest()));
+        scheduleTimers(entity, track);
         return true;
     }
 
@@ -303,6 +308,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     private void onDelete(String entity) {
         timers.remove(entity);
+        staleTimers.remove(entity);
         unwritten.remove(entity);
         forward(TrackerTopology.STATE, entity, null);
     }
@@ -313,7 +319,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         long nanos = PUNCTUATION_NANOS / quota.tasks();
         store.continueForgetting(System.nanoTime() + nanos);
         sweep(processed, System.nanoTime() + nanos);
-        fireTimers(processed, System.nanoTime() + nanos);
+        fireTimers(timers, processed.until(), processed, System.nanoTime() + nanos);
+        fireStaleTimers(processed, System.nanoTime() + nanos);
     }
 
     private void writeOverdue(long now) {
@@ -327,10 +334,27 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         }
     }
 
-    private void fireTimers(Uptime processed, long deadline) {
-        for (String entity = timers.pollDue(processed.until()); entity != null; ) {
+    private void scheduleTimers(String entity, EntityTrack track) {
+        timers.checkBy(entity, track.nextDue(clock.latest()));
+        staleTimers.checkBy(entity, track.nextStale(clock.latest()));
+    }
+
+    private void fireStaleTimers(Uptime processed, long deadline) {
+        MovingEntities moving = rules.get().moving();
+        if (!moving.collections().isEmpty()) {
+            long everywhere = IntStream.range(0, partitions)
+                    .mapToLong(clock::processedUntil)
+                    .min()
+                    .orElseThrow();
+            moving.onProcessed(everywhere, context().currentSystemTimeMs());
+            fireTimers(staleTimers, Math.min(moving.completeUntil(), processed.until()), processed, deadline);
+        }
+    }
+
+    private void fireTimers(TimerQueue queue, long until, Uptime processed, long deadline) {
+        for (String entity = queue.pollDue(until); entity != null; ) {
             refresh(entity, store.get(entity), processed);
-            entity = System.nanoTime() - deadline < 0 ? timers.pollDue(processed.until()) : null;
+            entity = System.nanoTime() - deadline < 0 ? queue.pollDue(until) : null;
         }
     }
 
@@ -371,12 +395,13 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     /** Returns false if nothing was saved or written, because the entity's state is too large. */
     private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
+        track.exitStale(processed);
         track.fireDwellTimers(processed);
         track.fireSilenceTimers(processed);
         if (track.hasChanged() || !stored.getWritten()) {
             return save(entity, stored, track);
         }
-        timers.checkBy(entity, track.nextDue(clock.latest()));
+        scheduleTimers(entity, track);
         return true;
     }
 

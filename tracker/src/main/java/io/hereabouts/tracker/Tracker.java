@@ -43,6 +43,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     private final Started started = new Started();
     private final TrackerMetrics metrics;
     private final RulesFollower stored;
+    private final PositionFeed positions;
     private final CollectionResolver collections;
     private final StreamsSupervisor streams;
     private final TopicFollower forwarder;
@@ -51,7 +52,9 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     /** Opens when the tracker has tried to resolve each collection once. */
     private final CountDownLatch resolved = new CountDownLatch(1);
 
-    /** The version of the rules that the tasks use, which lags behind {@link #stored} while collections are resolved. */
+    /**
+     * The version of the rules that the tasks use, which lags behind {@link #stored} while collections are resolved.
+     */
     private volatile long version;
 
     private volatile @Nullable String death;
@@ -69,7 +72,8 @@ public final class Tracker implements HealthCheck, AutoCloseable {
                     config.topics(),
                     config.descriptors(),
                     outcome -> metrics.reloads(outcome).increment()));
-            this.collections = new CollectionResolver(world, config.maxGeofences(), this::isSuperseded);
+            this.positions = started.add(new PositionFeed(config, registry));
+            this.collections = new CollectionResolver(world, positions, config.maxGeofences(), this::isSuperseded);
             this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
             this.streams = started.add(new StreamsSupervisor(config, collections::rules, metrics));
             metrics.gauge("full", () -> full.isPresent() ? 1 : 0);
@@ -162,18 +166,23 @@ public final class Tracker implements HealthCheck, AutoCloseable {
 
     @Override
     public Optional<String> dead() {
-        return Optional.ofNullable(death).or(streams::dead).or(forwarder::dead).or(stored::dead);
+        return Optional.ofNullable(death)
+                .or(streams::dead)
+                .or(forwarder::dead)
+                .or(stored::dead)
+                .or(positions::dead);
     }
 
     /**
-     * Reports the tracker as not ready while it resolves its first collections, joins its consumer group, restores its state, or cannot reach Kafka.
+     * Reports the tracker as not ready while it resolves its first collections, joins its consumer group, restores its
+     * state, or cannot reach Kafka.
      */
     @Override
     public List<String> notReady() {
         if (resolved.getCount() > 0) {
             return List.of("is resolving the geofences of its collections");
         }
-        return Stream.<HealthCheck>of(streams, forwarder, stored)
+        return Stream.<HealthCheck>of(streams, forwarder, stored, positions)
                 .flatMap(part -> part.notReady().stream())
                 .toList();
     }

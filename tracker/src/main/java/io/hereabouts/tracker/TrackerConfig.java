@@ -20,6 +20,7 @@ import java.util.List;
  * @param retention the time for which the state of an entity is kept after its last publication
  * @param maxEntities the maximum number of entities that all trackers together keep
  * @param maxGeofences the maximum number of geofences in all collections together
+ * @param positionMaxAge the time for which an entity is a moving geofence after its last fix
  */
 public record TrackerConfig(
         KafkaConnection kafka,
@@ -30,7 +31,8 @@ public record TrackerConfig(
         Duration retention,
         int maxEntities,
         int maxGeofences,
-        int threads) {
+        int threads,
+        Duration positionMaxAge) {
 
     /**
      * Extracts the tracker's configuration from the settings, and validates it.
@@ -61,6 +63,7 @@ public record TrackerConfig(
                 tracker.retention(),
                 tracker.maxEntities(),
                 settings.neighborhood().maxEntities(),
-                tracker.threads());
+                tracker.threads(),
+                Settings.positionMaxAge(settings));
     }
 }

@@ -96,7 +96,8 @@ final class TrackerMetrics {
     void collections(Supplier<Rules> rules, Predicate<String> isStale) {
         register(geofences, rules.get(), name -> {
             GeofenceCollection collection = rules.get().collections().get(name);
-            return collection == null ? 0 : collection.size();
+            MovingGeofences moving = rules.get().moving().collection(name);
+            return collection != null ? collection.size() : moving != null ? moving.size() : 0;
         });
         register(stale, rules.get(), name -> isStale.test(name) ? 1 : 0);
     }

@@ -67,12 +67,22 @@ final class Trip {
                 CollectionTrack after = visits.exitRemoved(track, id -> collection.member(id) == null, last);
                 changed |= after.getVisits().size() != track.getVisits().size();
                 all.set(after);
-            } else if (collection != null || rules.hasRemoved(track.getCollection())) {
+            } else if (collection != null || rules.hasRemoved(track.getCollection()) || hasLeftMoving(track)) {
                 var unused = visits.exitRemoved(track, id -> true, last);
                 all.remove();
                 changed = true;
             }
         }
+    }
+
+    /** Returns whether a track belongs to a collection with moving geofences that no longer follows this trip. */
+    private boolean hasLeftMoving(CollectionTrack track) {
+        MovingGeofences moving = rules.moving().collection(track.getCollection());
+        return moving != null && (visits.isReplayed() || !moving.rule().topic().matches(track.getTopic()));
+    }
+
+    private @Nullable MovingVisits movingVisits(String collection) {
+        return MovingVisits.of(rules.moving(), collection, visits);
     }
 
     /**
@@ -96,6 +106,10 @@ final class Trip {
         changed = true;
         int firstEvent = visits.events().size();
         for (CollectionRule rule : rules.file().collections()) {
+            MovingVisits moving = movingVisits(rule.name());
+            if (moving != null && !isLate && moving.takesPart(reported, topic, appendedAt, latest)) {
+                put(moving.afterFix(trackOf(rule), reported, topic, appendedAt, latest));
+            }
             GeofenceCollection collection = rules.collections().get(rule.name());
             if (collection == null) {
                 continue;
@@ -159,10 +173,35 @@ final class Trip {
     void fireDwellTimers(Uptime uptime) {
         for (CollectionTrack track : List.copyOf(tracks)) {
             GeofenceCollection collection = rules.collections().get(track.getCollection());
+            MovingVisits moving = movingVisits(track.getCollection());
             if (collection != null) {
                 put(visits.fireDwellTimers(collection, track, uptime));
+            } else if (moving != null) {
+                put(moving.fireDwellTimers(track, uptime));
             }
         }
+    }
+
+    /** Ends the visits to moving geofences whose positions were stale by the end of the uptime. */
+    void exitStale(Uptime uptime) {
+        for (CollectionTrack track : List.copyOf(tracks)) {
+            MovingVisits moving = movingVisits(track.getCollection());
+            if (moving != null && fix != null) {
+                put(moving.exitStale(track, uptime, fix));
+            }
+        }
+    }
+
+    /** Returns when {@link #exitStale} may next end a visit; {@link EntityTrack#NEVER} if there is no such visit. */
+    long nextStale(Uptime uptime) {
+        long next = EntityTrack.NEVER;
+        for (CollectionTrack track : tracks) {
+            MovingVisits moving = movingVisits(track.getCollection());
+            if (moving != null) {
+                next = Math.min(next, moving.nextStale(track, uptime));
+            }
+        }
+        return next;
     }
 
     /** Returns when the next dwell timer is due; {@link EntityTrack#NEVER} if none is running. */
@@ -170,8 +209,11 @@ final class Trip {
         long next = EntityTrack.NEVER;
         for (CollectionTrack track : tracks) {
             GeofenceCollection collection = rules.collections().get(track.getCollection());
+            MovingVisits moving = movingVisits(track.getCollection());
             if (collection != null) {
                 next = Math.min(next, GeofenceVisits.nextDue(collection, track, uptime));
+            } else if (moving != null) {
+                next = Math.min(next, moving.nextDwell(track, uptime));
             }
         }
         return next;

@@ -1,6 +1,7 @@
 package io.hereabouts.tracker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,6 +10,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.EntityState;
@@ -57,15 +59,18 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     static final Duration RETENTION = Duration.ofDays(30);
     static final int MAX_ENTITIES = 2_000;
     static final int MAX_GEOFENCES = 100_000;
+    static final int MAX_MOVING_GEOFENCES = 200;
 
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
 
     final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
-    final CollectionResolver collections = new CollectionResolver(world, MAX_GEOFENCES, rules -> false);
+    final CollectionResolver collections =
+            new CollectionResolver(world, this::loadPositions, MAX_GEOFENCES, rules -> false);
     final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
 
     private final Path directory;
     private final Map<String, EntityState> states = new HashMap<>();
+    private final Map<String, byte[]> encodedStates = new HashMap<>();
     private TopologyTestDriver driver;
     private RuleSet file = RuleSet.NONE;
     private long now = START.toEpochMilli();
@@ -139,6 +144,23 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     void restartWith(Map<String, byte[]> stored) throws Exception {
         driver.close();
         driver = open(stored);
+    }
+
+    private MovingEntities loadPositions(List<CollectionRule> rules) {
+        MovingEntities moving = new MovingEntities(rules, Duration.ofMinutes(5), MAX_MOVING_GEOFENCES);
+        encodedStates.forEach((entity, value) -> applyPosition(moving, entity, value));
+        moving.reindex();
+        return moving;
+    }
+
+    private static void applyPosition(MovingEntities moving, String entity, byte @Nullable [] value) {
+        assertThatCode(() -> moving.apply(EntityId.of(entity), value)).doesNotThrowAnyException();
+    }
+
+    /** Lets the tracker read the Kafka topic {@code state} to its end, which moves the moving geofences. */
+    void readPositions() throws Exception {
+        readStateRecords();
+        collections.rules().moving().onReadToEnd(now);
     }
 
     void useFile(String yaml) throws Exception {
@@ -267,6 +289,8 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     int readStateRecords() throws Exception {
         List<TestRecord<String, byte[]>> records = read(TOPICS.state());
         for (TestRecord<String, byte[]> record : records) {
+            encodedStates.put(record.key(), record.value());
+            applyPosition(collections.rules().moving(), record.key(), record.value());
             if (record.value() == null) {
                 states.remove(record.key());
             } else {

@@ -66,6 +66,26 @@ class RuleSetTest {
     }
 
     @Test
+    void shouldRefuseMovingGeofencesThatCouldNotWork() {
+        String yaml =
+                """
+                collections:
+                  a: {geofences: {moving: 'truck/#'}, distance: 50}
+                  b: {geofences: {moving: '*/7'}, distance: 50}
+                  c: {geofences: {moving: 'truck/*'}}
+                  d: {geofences: {moving: 'truck/*', stages: []}, distance: 50, properties: [driver]}
+                """;
+
+        assertThatThrownBy(() -> RuleSet.parse(yaml, DescriptorLimits.DEFAULT))
+                .hasMessageContainingAll(
+                        "line 2: collections.a.geofences.moving: expected an entity id, or a prefix followed by '*'",
+                        "line 3: collections.b.geofences.moving: expected an entity id",
+                        "line 4: collections.c.distance: expected a number above 0",
+                        "line 5: collections.d.geofences.stages: unknown key",
+                        "line 5: collections.d.properties: moving geofences have no properties");
+    }
+
+    @Test
     void shouldReportEveryErrorWithItsLine() {
         String yaml =
                 """

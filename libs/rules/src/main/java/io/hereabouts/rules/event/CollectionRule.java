@@ -1,7 +1,6 @@
 package io.hereabouts.rules.event;
 
 import io.hereabouts.model.geofence.Detection;
-import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.settings.StrictObject;
@@ -13,25 +12,24 @@ import java.util.Set;
 /**
  * The definition of a geofence collection.
  *
- * @param geofences selects the entities of the world model that are the geofences
  * @param distance the distance in meters by which each geofence extends beyond the geometry of its entity
  * @param topic selects the publications whose locations are tested against the geofences
  * @param properties the names of the properties that are copied from a geofence's entity into its events
  */
 public record CollectionRule(
         String name,
-        NeighborhoodDescriptor geofences,
+        GeofenceSource geofences,
         double distance,
         TopicFilter topic,
         Detection detection,
         Set<String> properties) {
 
-    /** Reads one entry of {@code collections}. Returns empty if it has a problem, which is then recorded in the entry. */
+    /**
+     * Reads one entry of {@code collections}. Returns empty if it has a problem, which is then recorded in the entry.
+     */
     public static Optional<CollectionRule> read(String name, StrictObject entry, DescriptorParser parser) {
         RuleKeys.checkName(name, entry);
-        Optional<NeighborhoodDescriptor> geofences = entry.require("geofences")
-                .textOrJson("geofences")
-                .flatMap(json -> entry.attempt("geofences", () -> descriptor(json, parser)));
+        Optional<GeofenceSource> geofences = GeofenceSource.read(entry, parser);
         double distance = entry.parsed("distance", text -> RuleKeys.number(text, 0, "meters"))
                 .orElse(0.0);
         TopicFilter topic = RuleKeys.topic(entry);
@@ -49,18 +47,20 @@ public record CollectionRule(
         Set<String> properties = Set.copyOf(entry.texts("properties"));
         entry.refuseUnknownKeys();
         return detection.flatMap(wanted ->
-                geofences.map(descriptor -> new CollectionRule(name, descriptor, distance, topic, wanted, properties)));
+                geofences.map(source -> new CollectionRule(name, source, distance, topic, wanted, properties)));
     }
 
-    private static NeighborhoodDescriptor descriptor(String json, DescriptorParser parser) {
-        try {
-            NeighborhoodDescriptor descriptor = parser.parse(json);
-            if (descriptor.movingStage().isPresent()) {
-                throw new IllegalArgumentException("has a moving stage, expected stages that select fixed entities");
-            }
-            return descriptor;
-        } catch (InvalidDescriptorException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
+    /** Returns whether the geofences follow moving entities, so that there is no {@link #descriptor}. */
+    public boolean isMoving() {
+        return geofences instanceof GeofenceSource.Moving;
+    }
+
+    /**
+     * Returns the descriptor that selects the geofences.
+     *
+     * @throws ClassCastException if the geofences move
+     */
+    public NeighborhoodDescriptor descriptor() {
+        return ((GeofenceSource.Fixed) geofences).descriptor();
     }
 }

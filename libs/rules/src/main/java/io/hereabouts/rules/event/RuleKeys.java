@@ -23,6 +23,10 @@ final class RuleKeys {
         }
     }
 
+    static boolean isPositiveNumber(String text) {
+        return NUMBER.matcher(text).matches() && Double.parseDouble(text) > 0;
+    }
+
     static TopicFilter topic(StrictObject entry) {
         return entry.parsed("topic", text -> {
                     if (text.startsWith("$")) {

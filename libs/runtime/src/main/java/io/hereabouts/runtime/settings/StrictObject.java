@@ -265,6 +265,12 @@ public final class StrictObject {
         return get(key) != null;
     }
 
+    /** Returns whether the value of a key is an object that has the key {@code inner}. */
+    public boolean hasObjectWith(String key, String inner) {
+        JsonNode found = get(key);
+        return found != null && found.hasNonNull(inner);
+    }
+
     /** Returns whether the value of a key is the given text. A different value is not recorded as a problem. */
     public boolean is(String key, String word) {
         JsonNode found = get(key);
