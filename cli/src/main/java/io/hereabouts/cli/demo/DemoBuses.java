@@ -22,13 +22,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Geometry;
 
 /**
  * Simulates buses that drive along the town's lines and publish their position once a second, and subscribes to the
- * enter and exit events of the depot. One bus breaks down shortly after the start and stops publishing. Not
- * thread-safe; the buses run on an internal timer thread.
+ * enter and exit events of the depot. One bus breaks down shortly after the start and stops publishing. Another is
+ * delayed at a stop, so that the bus behind it catches up. Not thread-safe; the buses run on an internal timer thread.
  */
 final class DemoBuses {
 
@@ -37,6 +38,11 @@ final class DemoBuses {
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
     private static final int BUSES_PER_LINE = 4;
     private static final int REPORTS_BEFORE_BREAKDOWN = 3;
+
+    /** The time by which one bus follows another, until that bus is delayed by nearly as much. */
+    private static final int HEADWAY_SECONDS = 35;
+
+    private static final int DELAY_SECONDS = 31;
 
     /**
      * The shift between the timetables of consecutive lines. It is chosen so that when the demo starts, one bus is
@@ -51,7 +57,7 @@ final class DemoBuses {
      */
     record Totals(long published, long expected, long delivered, boolean isExact) {}
 
-    private final List<Bus> buses = new ArrayList<>();
+    private final List<Bus> buses;
     private final PhysicalEntity depot;
     private final Mqtt5AsyncClient publisher;
     private final Mqtt5AsyncClient subscriber;
@@ -62,6 +68,13 @@ final class DemoBuses {
 
     DemoBuses(Town town, Mqtt5ClientBuilder edge) {
         this.depot = town.all("site/depot").get(0);
+        this.buses = busesOf(town);
+        this.publisher = edge.identifier("buses").buildAsync();
+        this.subscriber = edge.identifier(SUBSCRIBER).buildAsync();
+    }
+
+    static List<Bus> busesOf(Town town) {
+        List<Bus> buses = new ArrayList<>();
         List<BusLine> lines = town.busLines();
         for (int i = 0; i < lines.size(); i++) {
             for (int place = 0; place < BUSES_PER_LINE; place++) {
@@ -71,8 +84,10 @@ final class DemoBuses {
         }
         buses.add(
                 new Bus(buses.size() + 1, lines.get(0), lines.get(0).trip().size() * 3 / 8, REPORTS_BEFORE_BREAKDOWN));
-        this.publisher = edge.identifier("buses").buildAsync();
-        this.subscriber = edge.identifier(SUBSCRIBER).buildAsync();
+        Bus delayed = buses.get(1);
+        delayed.delayAtNextStop(DELAY_SECONDS);
+        buses.add(new Bus(buses.size() + 1, delayed.line, delayed.start - HEADWAY_SECONDS, Long.MAX_VALUE));
+        return buses;
     }
 
     /** Subscribes to the depot's events, and starts the buses. They run until {@link #stop}. */
@@ -166,13 +181,15 @@ final class DemoBuses {
                 arrived && buses.stream().allMatch(bus -> bus.delivered.equals(bus.expected)));
     }
 
-    private static final class Bus {
+    static final class Bus {
         final String id;
         final List<String> expected = new CopyOnWriteArrayList<>();
         final List<String> delivered = new CopyOnWriteArrayList<>();
         final BusLine line;
         final long reports;
         private final int start;
+        private long delayedFrom;
+        private int delay;
 
         /**
          * Creates a bus on a line.
@@ -187,8 +204,18 @@ final class DemoBuses {
             this.reports = reports;
         }
 
+        /** Lets the bus wait for some more seconds at its first stop, and stay behind its timetable from then on. */
+        void delayAtNextStop(int seconds) {
+            delayedFrom = IntStream.range(0, line.trip().size())
+                    .filter(second -> reportAt(second).doorsOpen())
+                    .findFirst()
+                    .orElse(0);
+            delay = seconds;
+        }
+
         BusLine.Report reportAt(long second) {
-            return line.trip().get(Math.floorMod(start + second, line.trip().size()));
+            long scheduled = second <= delayedFrom ? second : Math.max(delayedFrom, second - delay);
+            return line.trip().get(Math.floorMod(start + scheduled, line.trip().size()));
         }
     }
 }

@@ -10,5 +10,12 @@ collections:
     hysteresis: 5
     topic: 'vehicles/#'
     properties: [name]
+  bunching:
+    geofences: {moving: 'bus/*'}
+    distance: 50
+    hysteresis: 50
+    topic: 'vehicles/#'
+    detect: enter,exit,dwell
+    dwell: 30
 silence:
   buses: {topic: 'vehicles/#', after: 15}
