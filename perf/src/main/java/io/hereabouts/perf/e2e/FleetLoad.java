@@ -36,6 +36,8 @@ final class FleetLoad implements AutoCloseable {
          * Enter and exit events that the tracker detects, for the geofence collection with the same name as this load.
          */
         COLLECTION,
+        /** The events of that collection, which are counted, but neither predicted nor awaited. */
+        ANY_EVENTS,
         /** The fixes themselves, through a plain subscription. */
         FIXES
     }
@@ -72,6 +74,7 @@ final class FleetLoad implements AutoCloseable {
     private final AtomicIntegerArray outstanding;
 
     private final LongAdder unexpected = new LongAdder();
+    private final LongAdder counted = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private long sent;
     private long oldestIncomplete;
@@ -106,7 +109,7 @@ final class FleetLoad implements AutoCloseable {
         LoadClient subscriber = clients.connect(name + "-subscriber", 0, new Listener(-1));
         switch (mode) {
             case DETECT -> subscribeToSites(subscriber);
-            case COLLECTION -> subscriber.subscribe(TrackerTopics.EVENTS + name + "/#", 1);
+            case COLLECTION, ANY_EVENTS -> subscriber.subscribe(TrackerTopics.EVENTS + name + "/#", 1);
             case FIXES -> subscriber.subscribe(name + "/#", 1);
         }
     }
@@ -158,7 +161,12 @@ final class FleetLoad implements AutoCloseable {
     }
 
     private void publish(int vehicle, long fixOfVehicle) throws IOException {
-        List<Fleet.Event> events = mode == Mode.FIXES ? List.of(DELIVERY) : fleet.events(vehicle, fixOfVehicle);
+        List<Fleet.Event> events =
+                switch (mode) {
+                    case FIXES -> List.of(DELIVERY);
+                    case ANY_EVENTS -> List.of();
+                    case DETECT, COLLECTION -> fleet.events(vehicle, fixOfVehicle);
+                };
         int publisher = vehicle % PUBLISHERS;
         outstanding.set(slot(sent), 1 + events.size());
         events.forEach(event -> awaitedByVehicle.get(vehicle).add(new Awaited(sent, event)));
@@ -202,6 +210,11 @@ final class FleetLoad implements AutoCloseable {
                 .invariant(name + ": unexpected events or deliveries", 0, unexpected.sum());
     }
 
+    /** Returns the number of events that have arrived in {@link Mode#ANY_EVENTS}, divided by the number of fixes. */
+    double eventsPerFix() {
+        return (double) counted.sum() / sent;
+    }
+
     private final class Listener implements LoadClient.Listener {
         private final int publisher;
 
@@ -224,6 +237,7 @@ final class FleetLoad implements AutoCloseable {
         public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
             String topicName = UTF_8.decode(topic).toString();
             switch (mode) {
+                case ANY_EVENTS -> counted.increment();
                 case FIXES -> arrived(topicName, DELIVERY);
                 case DETECT ->
                     LoadClient.userProperties(properties, NAMES.detect())

@@ -55,14 +55,16 @@ import picocli.CommandLine.Parameters;
             "Measures the throughput of the tracker.",
             "The case collections measures fixes per second, and deliveries per second while the"
                     + " tracker runs. The baselines are the same geofences as subscriptions with detect, a smaller"
-                    + " collection, and a stack without a tracker."
+                    + " collection, and a stack without a tracker. The case moving compares moving geofences with"
+                    + " fixed ones."
         },
         footer = "hereabouts perf e2e tracker collections --vehicles 1000")
 final class TrackerBenchmark extends Benchmark {
 
     /** The cases, in the order in which they run. */
     enum Case {
-        COLLECTIONS;
+        COLLECTIONS,
+        MOVING;
 
         @Override
         public String toString() {
@@ -92,6 +94,12 @@ final class TrackerBenchmark extends Benchmark {
                 topic: '%1$s/#'
                 detect: enter,exit
                 hysteresis: 0
+            """;
+
+    private static final String MOVING_COLLECTION =
+            """
+            collections:
+              moving: {geofences: {moving: 'moving/*'}, distance: %d, topic: 'moving/#', hysteresis: 0}
             """;
 
     @Parameters(
@@ -166,6 +174,7 @@ final class TrackerBenchmark extends Benchmark {
                 started = ofCase;
                 switch (each) {
                     case COLLECTIONS -> collections(result);
+                    case MOVING -> moving(result);
                 }
                 loads.forEach(load -> load.invariants(result));
                 loads.clear();
@@ -210,6 +219,31 @@ final class TrackerBenchmark extends Benchmark {
         figures.atLeast(0.5, "fixes, large collection ÷ collection", many.measurement(), collection.measurement());
         figures.atLeast(0.7, "deliveries, with ÷ without tracker", with.measurement(), without.measurement());
         result.note("aims: collection ÷ detect 2, large collection ÷ collection 0.9, with ÷ without tracker 0.9");
+    }
+
+    /**
+     * Compares vehicles that are each other's geofences with the same vehicles among as many fixed sites. The events
+     * between vehicles depend on when each position counts, so neither load waits for particular events.
+     */
+    private void moving(Result.Builder result)
+            throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
+        Fleet fleet = new Fleet(vehicles, vehicles, seed);
+        TrackedStack fixedStack = new TrackedStack(fleet, "fixed");
+        TrackedStack movingStack = new TrackedStack(MOVING_COLLECTION.formatted(Fleet.RADIUS_METRES));
+        movingStack.awaitEvent("moving", "moving/probe-1", "moving/probe-2");
+        FleetLoad amongSites = load(fixedStack.fixture, "fixed", Mode.ANY_EVENTS, fleet);
+        FleetLoad amongVehicles = load(movingStack.fixture, "moving", Mode.ANY_EVENTS, fleet);
+        Candidate fixed = new Candidate("fixes, fixed geofences", 1, tracking(amongSites, fixedStack));
+        Candidate moving = new Candidate("fixes, moving geofences", 1, tracking(amongVehicles, movingStack));
+        takeTurns(List.of(fixed, moving));
+
+        result.figure(fixed.measurement());
+        result.figure(moving.measurement());
+        Figures figures = new Figures(result, progress);
+        figures.add("events per 100 fixes, fixed geofences", "", 100 * amongSites.eventsPerFix());
+        figures.add("events per 100 fixes, moving geofences", "", 100 * amongVehicles.eventsPerFix());
+        figures.atLeast(0.4, "fixes, moving ÷ fixed geofences", moving.measurement(), fixed.measurement());
+        result.note("aim: moving ÷ fixed geofences 0.8");
     }
 
     private FleetLoad load(StackFixture stack, String name, Mode mode, Fleet fleet)
@@ -268,32 +302,37 @@ final class TrackerBenchmark extends Benchmark {
         private final Wiring wiring;
         private final Admin admin;
 
+        /** Starts the stack with a document of rules. */
+        TrackedStack(String rules)
+                throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
+            Path file =
+                    Files.writeString(started.add(TempDirectory.create()).path().resolve("rules.yaml"), rules);
+            fixture = started.add(StackFixture.open(StackOptions.of(Map.of("rules.file", file.toString())), progress));
+            wiring = fixture.wiring();
+            admin = started.add(Admin.create(wiring.kafka().base("hereabouts-perf")));
+        }
+
         /**
          * Starts the stack and imports the fleet's sites. Returns when the tracker has loaded all sites into each
          * collection.
          */
         TrackedStack(Fleet fleet, String... collections)
                 throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
-            Path file = started.add(TempDirectory.create()).path().resolve("rules.yaml");
-            Files.writeString(
-                    file,
-                    Stream.of(collections)
-                            .map(name -> COLLECTION.formatted(name, Fleet.RADIUS_METRES))
-                            .collect(Collectors.joining("", "collections:\n", "")));
-            fixture = started.add(StackFixture.open(StackOptions.of(Map.of("rules.file", file.toString())), progress));
-            wiring = fixture.wiring();
-            admin = started.add(Admin.create(wiring.kafka().base("hereabouts-perf")));
+            this(Stream.of(collections)
+                    .map(name -> COLLECTION.formatted(name, Fleet.RADIUS_METRES))
+                    .collect(Collectors.joining("", "collections:\n", "")));
             progress.line("importing " + fleet.sites().size() + " sites");
             List<PhysicalEntity> world = new ArrayList<>();
             fleet.sites().forEach(centre -> world.add(site("site/" + world.size(), centre)));
             world.add(site("site/last", LAST_SITE));
             started.add(TemporaryEntities.add(fixture, "site", world, AT_LAST_SITE));
             for (String collection : collections) {
-                awaitLastSite(collection);
+                awaitEvent(collection, collection + "/probe");
             }
         }
 
-        private void awaitLastSite(String collection) throws MeasurementException, InterruptedException {
+        /** Publishes fixes of these entities at the last site, until the collection has caused an event. */
+        void awaitEvent(String collection, String... entities) throws MeasurementException, InterruptedException {
             UserPropertyNames names = UserPropertyNames.DEFAULT;
             CountDownLatch entered = new CountDownLatch(1);
             long end = System.nanoTime() + TRACKER_TIMEOUT.toNanos();
@@ -301,17 +340,19 @@ final class TrackerBenchmark extends Benchmark {
                 MqttClients.subscribe(probe, TrackerTopics.EVENTS + collection + "/#", 1);
                 do {
                     if (System.nanoTime() - end > 0) {
-                        throw new MeasurementException(
-                                "the tracker has not loaded the sites within " + TRACKER_TIMEOUT.toSeconds() + " s");
+                        throw new MeasurementException("the tracker has not loaded the geofences within "
+                                + TRACKER_TIMEOUT.toSeconds() + " s");
                     }
-                    probe.publish(
-                            collection + "/probe",
-                            MqttQos.AT_LEAST_ONCE,
-                            "",
-                            names.entity(),
-                            collection + "/probe",
-                            names.location(),
-                            LAST_SITE.toString());
+                    for (String entity : entities) {
+                        probe.publish(
+                                collection + "/probe",
+                                MqttQos.AT_LEAST_ONCE,
+                                "",
+                                names.entity(),
+                                entity,
+                                names.location(),
+                                LAST_SITE.toString());
+                    }
                 } while (!entered.await(1, TimeUnit.SECONDS));
             }
         }
