@@ -47,6 +47,10 @@ final class BufferingHandler extends Handler.Wrapper {
                     request, response, callback, 431, "expected at most " + MAX_HEADER_FIELDS + " header fields");
             return true;
         }
+        if (request.getHeaders().contains(HttpServer.WEBHOOK_ID_HEADER)) {
+            Response.writeError(request, response, callback, 403, "a webhook must not call Hereabouts itself");
+            return true;
+        }
         // The idle timeout must not fail a request while a handler is working on it. Reads and writes still time out.
         request.addIdleTimeoutListener(timeout -> false);
         new Exchange(request, response, callback).read();

@@ -29,6 +29,12 @@ public final class HttpServer implements AutoCloseable {
      */
     public static final String BUFFERING_HEADER = "X-Accel-Buffering";
 
+    /**
+     * The name of a header that every request of a webhook has. The server refuses such requests, so that a webhook can
+     * neither use the trackers' access to the ports of Hereabouts, nor cause an endless chain of events.
+     */
+    public static final String WEBHOOK_ID_HEADER = "webhook-id";
+
     private static final int MIN_THREADS = 4;
 
     /**
