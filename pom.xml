@@ -197,6 +197,10 @@
       <dependency><groupId>com.password4j</groupId><artifactId>password4j</artifactId><version>1.8.4</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
 
+      <dependency><groupId>com.standardwebhooks</groupId><artifactId>standardwebhooks</artifactId><version>1.3.0</version></dependency>
+      <dependency><groupId>com.samskivert</groupId><artifactId>jmustache</artifactId><version>1.16</version></dependency>
+      <dependency><groupId>dev.failsafe</groupId><artifactId>failsafe</artifactId><version>3.3.2</version></dependency>
+
       <dependency>
         <groupId>io.javalin</groupId>
         <artifactId>javalin</artifactId>
@@ -499,6 +503,7 @@
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>3600</it.timeout.seconds>
         <errorprone.excluded.paths>.*/target/generated-.*/.*</errorprone.excluded.paths>
+        <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300</test.jvm.args>
       </properties>
       <build>
         <plugins>
@@ -557,7 +562,7 @@
                         | Apache License, Version 2.0 | The Apache License, Version 2.0
                         | The Apache Software License, Version 2.0 | The Apache Software License, version 2.0</licenseMerge>
                       <licenseMerge>BSD-2-Clause | BSD 2-Clause License</licenseMerge>
-                      <licenseMerge>BSD-3-Clause | BSD 3-clause | The BSD License | Go License | EDL 1.0
+                      <licenseMerge>BSD-3-Clause | BSD 3-clause | The BSD License | The (New) BSD License | Go License | EDL 1.0
                         | Eclipse Distribution License - v 1.0</licenseMerge>
                       <licenseMerge>CC0-1.0 | Public Domain, per Creative Commons CC0</licenseMerge>
                       <licenseMerge>EPL-2.0 | EPL 2.0 | Eclipse Public License - v 2.0 | Eclipse Public License, Version 2.0</licenseMerge>
@@ -654,7 +659,7 @@
           -Dhereabouts.austin.positions=50000 -Dhereabouts.edge.kills=10
           -Dhereabouts.retained.rounds=420 -Dhereabouts.world.swaps=100
           -Dhereabouts.chaos.rate=300 -Dhereabouts.chaos.devices=5000 -Dhereabouts.chaos.moves=1000
-          -Dhereabouts.chaos.broker-minutes=3</test.jvm.args>
+          -Dhereabouts.chaos.broker-minutes=3 -Dhereabouts.webhook.outage-seconds=300</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>
         <it.timeout.seconds>43200</it.timeout.seconds>
       </properties>

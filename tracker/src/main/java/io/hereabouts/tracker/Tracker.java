@@ -8,6 +8,8 @@ import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.tracker.webhook.WebhookSettings;
+import io.hereabouts.tracker.webhook.Webhooks;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -47,6 +49,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     private final CollectionResolver collections;
     private final StreamsSupervisor streams;
     private final TopicFollower forwarder;
+    private final Webhooks webhooks;
     private final String process = ManagementFactory.getRuntimeMXBean().getName();
 
     /** Opens when the tracker has tried to resolve each collection once. */
@@ -75,16 +78,21 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             this.positions = started.add(new PositionFeed(config, registry));
             this.collections = new CollectionResolver(world, positions, config.maxGeofences(), this::isSuperseded);
             this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
+            this.webhooks = started.add(new Webhooks(
+                    new WebhookSettings(config.kafka(), config.topics(), config.names(), config.secrets()), registry));
             this.streams = started.add(new StreamsSupervisor(config, collections::rules, metrics));
             metrics.gauge("full", () -> full.isPresent() ? 1 : 0);
         } catch (InterruptedException | TimeoutException | RuntimeException e) {
             started.close();
             throw e;
         }
+        stored.onChange(this::updateWebhooks);
+        updateWebhooks();
         repeat("hereabouts-tracker-collections", this::updateCollections);
         repeat("hereabouts-tracker-supervisor", () -> {
             // A backlog that is processed before the collections are resolved would lose its events.
             resolved.await();
+            updateWebhooks();
             streams.reconcile();
             streams.quota().ifPresent(this::review);
             TimeUnit.MILLISECONDS.sleep(INTERVAL.toMillis());
@@ -115,6 +123,15 @@ public final class Tracker implements HealthCheck, AutoCloseable {
 
     private boolean isSuperseded(RuleSet rules) {
         return !rules.equals(stored.current().rules());
+    }
+
+    /** Is synchronized so that no thread applies older rules after another thread has applied newer ones. */
+    private synchronized void updateWebhooks() {
+        try {
+            webhooks.update(stored.current().webhooks());
+        } catch (KafkaException e) {
+            LOG.debug("Cannot start a webhook; the supervisor's thread tries again", e);
+        }
     }
 
     /** Logs when the tracker begins to ignore new entities, and when it accepts them again. */
@@ -170,7 +187,8 @@ public final class Tracker implements HealthCheck, AutoCloseable {
                 .or(streams::dead)
                 .or(forwarder::dead)
                 .or(stored::dead)
-                .or(positions::dead);
+                .or(positions::dead)
+                .or(webhooks::dead);
     }
 
     /**
@@ -182,7 +200,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         if (resolved.getCount() > 0) {
             return List.of("is resolving the geofences of its collections");
         }
-        return Stream.<HealthCheck>of(streams, forwarder, stored, positions)
+        return Stream.<HealthCheck>of(streams, forwarder, stored, positions, webhooks)
                 .flatMap(part -> part.notReady().stream())
                 .toList();
     }

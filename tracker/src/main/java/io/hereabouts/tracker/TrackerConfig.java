@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The validated settings of a tracker. Immutable.
@@ -21,6 +22,7 @@ import java.util.List;
  * @param maxEntities the maximum number of entities that all trackers together keep
  * @param maxGeofences the maximum number of geofences in all collections together
  * @param positionMaxAge the time for which an entity is a moving geofence after its last fix
+ * @param secrets the only directory from which webhooks read files
  */
 public record TrackerConfig(
         KafkaConnection kafka,
@@ -32,7 +34,8 @@ public record TrackerConfig(
         int maxEntities,
         int maxGeofences,
         int threads,
-        Duration positionMaxAge) {
+        Duration positionMaxAge,
+        Optional<Path> secrets) {
 
     /**
      * Extracts the tracker's configuration from the settings, and validates it.
@@ -64,6 +67,7 @@ public record TrackerConfig(
                 tracker.maxEntities(),
                 settings.neighborhood().maxEntities(),
                 tracker.threads(),
-                Settings.positionMaxAge(settings));
+                Settings.positionMaxAge(settings),
+                settings.webhooks().secretsDirectory());
     }
 }

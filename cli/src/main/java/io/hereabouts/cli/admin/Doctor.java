@@ -85,6 +85,7 @@ final class Doctor {
         }
         if (!skip(RulesCheck.NAME, "topics")) {
             checks.add(new RulesCheck(wiring).run());
+            checks.addAll(WebhookChecks.run(wiring));
         }
         return checks;
     }

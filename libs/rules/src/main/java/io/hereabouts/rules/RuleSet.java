@@ -4,6 +4,7 @@ import io.hereabouts.model.text.Sha256;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
+import io.hereabouts.rules.webhook.WebhookRule;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -18,9 +19,13 @@ import java.util.function.BiFunction;
  * @param digest a hash of the document's keys and values, which ignores comments and white space
  */
 public record RuleSet(
-        String digest, DeviceRules devices, List<CollectionRule> collections, List<SilenceRule> silenceRules) {
+        String digest,
+        DeviceRules devices,
+        List<CollectionRule> collections,
+        List<SilenceRule> silenceRules,
+        List<WebhookRule> webhooks) {
     /** The rules of a system that has never been given any. */
-    public static final RuleSet NONE = new RuleSet("none", DeviceRules.NONE, List.of(), List.of());
+    public static final RuleSet NONE = new RuleSet("none", DeviceRules.NONE, List.of(), List.of(), List.of());
 
     /** The maximum number of rules under each key that a tracker reads, because it tests all of them for each message. */
     private static final int MAX_EVENT_RULES = 100;
@@ -38,7 +43,8 @@ public record RuleSet(
                     Sha256.shortHex(document.json()),
                     DeviceRules.read(document, limits),
                     named(document, "collections", (name, entry) -> CollectionRule.read(name, entry, parser)),
-                    named(document, "silence", SilenceRule::read));
+                    named(document, "silence", SilenceRule::read),
+                    WebhookRule.readAll(document));
             document.refuseUnknownKeys();
             return rules;
         });

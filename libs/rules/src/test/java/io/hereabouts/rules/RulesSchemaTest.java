@@ -105,6 +105,8 @@ class RulesSchemaTest {
                 "collections: {sites: {geofences: {stages: [{category: site}]}}}",
                 "silence: {vans: {after: 5m}}",
                 "silence: {vans: {after: 0}}",
+                "webhooks: {hook: {events: '#'}}",
+                "webhooks: {hook: {events: '#', url: 'ftp://example.org/'}}",
                 "silence: {vans: {after: 5, topic: '$SYS/#'}}"
             })
     void shouldRefuseWhatTheParserRefuses(String document) throws IOException {

@@ -182,6 +182,11 @@ public record TopicCatalogue(
         return prefix + "rules";
     }
 
+    /** Returns the name of the Kafka topic through which consoles ask trackers to send test events to webhooks. */
+    public String webhookTests() {
+        return prefix + "webhook-tests";
+    }
+
     /** Returns the name of the Kafka topic that stores which {@link Generations} exist. */
     public String generations() {
         return prefix + "generations";
@@ -233,6 +238,20 @@ public record TopicCatalogue(
     /** Returns the consumer group that forwards {@link #events} to {@link #publications}. */
     public String eventForwarderGroup() {
         return prefix + "tracker-events";
+    }
+
+    /** Returns the common prefix of the consumer groups that send {@link #events} to webhooks. */
+    public String webhookGroups() {
+        return prefix + "tracker-webhook/";
+    }
+
+    /**
+     * Returns the consumer group of a webhook.
+     *
+     * @param since when the webhook was added to the rules, in epoch milliseconds
+     */
+    public String webhookGroup(String name, long since) {
+        return webhookGroups() + name + "/" + since;
     }
 
     /** Returns the common prefix of the consumer groups of all sources that read this Kafka topic of a user. */
@@ -293,6 +312,7 @@ public record TopicCatalogue(
                                 TopicConfig.SEGMENT_MS_CONFIG,
                                 "3600000"))),
                 new TopicSpec(events(), entityPartitions, delete(Map.of())),
+                new TopicSpec(webhookTests(), 1, delete(Map.of())),
                 new TopicSpec(edges(), 1, compact(Map.of())),
                 // Kafka compacts only closed segments, and each request for the rules reads this whole topic.
                 new TopicSpec(rules(), 1, compact(Map.of(TopicConfig.SEGMENT_MS_CONFIG, "3600000"))),

@@ -29,6 +29,7 @@ import io.hereabouts.schemas.avro.TrackPage;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.avro.UploadWatermark;
 import io.hereabouts.schemas.avro.UptimeCheckpoint;
+import io.hereabouts.schemas.avro.WebhookTestMessage;
 import io.hereabouts.schemas.avro.Will;
 import java.io.IOException;
 import java.io.InputStream;
@@ -90,6 +91,7 @@ public final class SchemaIds {
     public static final int UPTIME_CHECKPOINT = BASE + 33;
     public static final int SESSION_CURSOR = BASE + 34;
     public static final int EDGE_LEASE = BASE + 35;
+    public static final int WEBHOOK_TEST_MESSAGE = BASE + 39;
     public static final int ENTITY_STATE = BASE + 37;
 
     static final int TRACKED_ENTITY_WITHOUT_OWNER = BASE + 30;
@@ -118,6 +120,7 @@ public final class SchemaIds {
             Map.entry(RELAYED_PUBLICATION, RelayedPublication.getClassSchema()),
             Map.entry(FIELD_REPORT, FieldReport.getClassSchema()),
             Map.entry(MEMBERS, Members.getClassSchema()),
+            Map.entry(WEBHOOK_TEST_MESSAGE, WebhookTestMessage.getClassSchema()),
             Map.entry(UPLOAD_WATERMARK, UploadWatermark.getClassSchema()),
             Map.entry(TRACK_PAGE, TrackPage.getClassSchema()),
             Map.entry(ENTITY_STATE, EntityState.getClassSchema()),

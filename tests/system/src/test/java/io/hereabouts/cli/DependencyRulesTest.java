@@ -99,10 +99,13 @@ class DependencyRulesTest {
             .resideInAnyPackage("java.lang.reflect", "java.lang.invoke");
 
     @ArchTest
-    static final ArchRule onlyTheHttpServersSeeJettyAndJavalin = noClasses()
+    static final ArchRule onlyTheHttpServersAndWebhooksSeeJettyAndJavalin = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "io.hereabouts.console..", "io.hereabouts.runtime.http", "io.hereabouts.runtime.ops")
+                    "io.hereabouts.console..",
+                    "io.hereabouts.runtime.http",
+                    "io.hereabouts.runtime.ops",
+                    "io.hereabouts.tracker.webhook")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.eclipse.jetty..", "io.javalin..");

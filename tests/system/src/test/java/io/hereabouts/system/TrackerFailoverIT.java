@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.cli.expansion.PartitionExpansion;
 import io.hereabouts.cli.launcher.Component;
@@ -25,13 +26,17 @@ import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Ports;
+import io.hereabouts.testkit.process.WebhookReceiver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +47,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +68,16 @@ class TrackerFailoverIT {
             silence: {vans: {topic: 'fleet/watched', after: %d}}
             """
                     .formatted(SILENCE.toSeconds());
+
+    private static final String WEBHOOKS =
+            """
+            webhooks:
+              audit: {events: 'depots/#', url: '%s'}
+              dispatch: {events: 'depots/#', url: 'http://127.0.0.1:%d/'}
+            """;
+
+    /** The least time for which a receiver is down after the kill. {@code ./verify full} sets five minutes. */
+    private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("hereabouts.webhook.outage-seconds", 0));
 
     private static final PhysicalEntity DEPOT = new PhysicalEntity(
             EntityId.of("depot/1"),
@@ -148,11 +164,14 @@ class TrackerFailoverIT {
 
     /**
      * Vans enter and leave the depot all the time, and one van stops publishing while no tracker runs. The second
-     * tracker finds the state directory of the killed one.
+     * tracker finds the state directory of the killed one. The receiver of the webhook {@code dispatch} is down from
+     * the start until the second tracker has taken over, and that of {@code audit} is always up.
      */
     @Test
     void shouldReportEachEventOnceAndNoFalseSilenceThroughAKill() throws Exception {
-        startStack(VANS, List.of(DEPOT));
+        WebhookReceiver audit = cluster.add(new WebhookReceiver(0));
+        int dispatchPort = Ports.free();
+        startStack(VANS + WEBHOOKS.formatted(audit.url("/"), dispatchPort), List.of(DEPOT));
         ChildProcess victim = cluster.add(cluster.jvm("tracker", settings).start());
         startTimers();
         victim.awaitReady();
@@ -160,10 +179,16 @@ class TrackerFailoverIT {
         AtomicBoolean driving = new AtomicBoolean(true);
         CompletableFuture<List<String>> trip = Background.supply(() -> drive(vans, driving));
         events.awaitAtLeast(10 * vans.size());
+        await().until(() -> !audit.posts().isEmpty());
 
         victim.kill();
+        long outageEnds = System.nanoTime() + OUTAGE.toNanos();
         publish("fleet/watched", "van/stops", AWAY);
         stack.startTracker(cluster.meters);
+        await().atMost(OUTAGE.plus(TIMEOUT)).until(() -> System.nanoTime() - outageEnds >= 0);
+        publish("fleet/gps", "van/late", AT_THE_DEPOT);
+        await().until(() -> postedByVan(audit).containsKey("van/late"));
+        WebhookReceiver dispatch = cluster.add(new WebhookReceiver(dispatchPort));
 
         await().until(() -> eventsByVan().containsKey("van/stops"));
         driving.set(false);
@@ -172,6 +197,26 @@ class TrackerFailoverIT {
         await().untilAsserted(() -> assertThat(vans)
                 .allSatisfy(van -> assertThat(eventsByVan().get(van)).startsWith(expected.toArray(String[]::new))));
         assertThat(eventsByVan()).containsEntry("van/stops", List.of("silent"));
+        await().untilAsserted(() -> {
+            Map<String, List<JsonNode>> published = byVan(events.all().stream().filter(event -> event.has("geofence")));
+            assertThat(postedByVan(audit)).isEqualTo(published);
+            assertThat(postedByVan(dispatch)).isEqualTo(published);
+        });
+    }
+
+    /** Returns the events that a receiver has got, in the order of their arrival and without duplicates. */
+    private static Map<String, List<JsonNode>> postedByVan(WebhookReceiver receiver) throws IOException {
+        Map<String, JsonNode> byId = new LinkedHashMap<>();
+        ObjectMapper json = new ObjectMapper();
+        for (WebhookReceiver.Post post : receiver.posts()) {
+            byId.putIfAbsent(post.id(), json.readTree(post.body()));
+        }
+        return byVan(byId.values().stream());
+    }
+
+    private static Map<String, List<JsonNode>> byVan(Stream<JsonNode> events) {
+        return events.collect(
+                Collectors.groupingBy(event -> event.path("entity").asText()));
     }
 
     /** Moves the vans in and out of the depot, and returns the events that each van must cause. */

@@ -5,7 +5,7 @@ import io.hereabouts.runtime.settings.StrictObject;
 import java.util.regex.Pattern;
 
 /** Reads the names and keys that the rules for events have in common. */
-final class RuleKeys {
+public final class RuleKeys {
     /**
      * The valid names of collections and silence rules. A name becomes one level of the topic names of events, so it
      * must not contain a slash or a wildcard.
@@ -17,7 +17,8 @@ final class RuleKeys {
 
     private RuleKeys() {}
 
-    static void checkName(String name, StrictObject entry) {
+    /** Records a problem in the entry if the name of its rule is invalid. */
+    public static void checkName(String name, StrictObject entry) {
         if (!NAME.matcher(name).matches()) {
             entry.problem("", "expected a name of at most 128 characters, without '/', '+' and '#'");
         }

@@ -1,6 +1,7 @@
 package io.hereabouts.rules.store;
 
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.webhook.StoredWebhook;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.util.List;
@@ -17,6 +18,12 @@ public record RulesInUse(RulesVersion version, RuleSet rules, Optional<String> r
     static final RulesInUse NONE = new RulesInUse(RulesVersion.NONE, RuleSet.NONE, Optional.empty());
 
     private static final int REPORTED_PROBLEMS = 3;
+
+    public List<StoredWebhook> webhooks() {
+        return rules.webhooks().stream()
+                .map(rule -> new StoredWebhook(rule, version.addedAt(rule.name())))
+                .toList();
+    }
 
     /**
      * Returns the rules to use after the stored versions have changed. If none of them is valid, the present rules stay

@@ -53,7 +53,12 @@ final class RulesLog {
         long number = Long.parseLong(parts.group(1));
         if (number > newest.number()) {
             String user = Objects.requireNonNullElse(UserHeader.read(record.headers()), "");
-            newest = new RulesVersion(number, new String(record.value(), UTF_8), user, record.timestamp());
+            newest = new RulesVersion(
+                    number,
+                    new String(record.value(), UTF_8),
+                    user,
+                    record.timestamp(),
+                    WebhooksHeader.read(record.headers()));
             versions.put(key, newest);
         } else if (!versions.containsKey(key)) {
             obsolete.add(key);

@@ -1,6 +1,7 @@
 package io.hereabouts.rules.store;
 
 import io.hereabouts.rules.store.RulesStatus.Follower;
+import io.hereabouts.rules.webhook.WebhookStatus;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -47,15 +48,10 @@ public final class RulesMonitor implements AutoCloseable {
     }
 
     public synchronized RulesStatus status() throws InterruptedException {
-        if (clients == null) {
-            Map<String, Object> settings = kafka.base(CLIENT_ID);
-            settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-            settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-            clients = new Clients(Admin.create(settings), new EdgesLog(kafka, CLIENT_ID, topics));
-        }
+        Clients open = open();
         try {
-            List<TrackerStatus> trackers = trackers(new ConsumerGroups(clients.admin));
-            List<Follower> processes = edges(clients.leases);
+            List<TrackerStatus> trackers = trackers(new ConsumerGroups(open.admin));
+            List<Follower> processes = edges(open.leases);
             trackers.forEach(each -> processes.add(new Follower(
                     "tracker", each.name(), each.version(), each.refusal().orElse(null))));
             return new RulesStatus(
@@ -68,6 +64,26 @@ public final class RulesMonitor implements AutoCloseable {
             close();
             throw new KafkaException("cannot find out which rules the processes use: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the status of each webhook in a version of the rules, in the order of the document. */
+    public synchronized List<WebhookStatus> webhooks(RulesVersion version) throws InterruptedException {
+        Map<String, Long> webhooks = version.webhooks();
+        try {
+            return webhooks.isEmpty() ? List.of() : WebhookStatus.read(open().admin, topics, webhooks);
+        } catch (ExecutionException e) {
+            throw new KafkaException("cannot read the status of the webhooks: " + e.getMessage(), e);
+        }
+    }
+
+    private Clients open() {
+        if (clients == null) {
+            Map<String, Object> settings = kafka.base(CLIENT_ID);
+            settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+            settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+            clients = new Clients(Admin.create(settings), new EdgesLog(kafka, CLIENT_ID, topics));
+        }
+        return clients;
     }
 
     /**

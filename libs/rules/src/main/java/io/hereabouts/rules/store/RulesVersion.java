@@ -1,5 +1,10 @@
 package io.hereabouts.rules.store;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /**
  * One stored version of the document of rules. Immutable.
  *
@@ -7,9 +12,33 @@ package io.hereabouts.rules.store;
  * @param text the document as its author wrote it. It may be invalid for a process with other limits or another release.
  * @param user the user who has stored the version; empty for an anonymous user
  * @param storedAt the log append time, in epoch milliseconds
+ * @param earlierWebhooks the {@link #webhooks} of the previous version
  */
-public record RulesVersion(long number, String text, String user, long storedAt) {
+public record RulesVersion(long number, String text, String user, long storedAt, Map<String, Long> earlierWebhooks) {
 
     /** The version 0, which stands for a system that has never been given any rules. */
-    public static final RulesVersion NONE = new RulesVersion(0, "", "", 0);
+    public static final RulesVersion NONE = new RulesVersion(0, "", "", 0, Map.of());
+
+    /**
+     * Returns when each webhook of this version was added to the rules, in epoch milliseconds, by name and in the order
+     * of the document. The rest of the document need not be valid. Takes time linear in the length of the text.
+     */
+    public Map<String, Long> webhooks() {
+        Map<String, Long> webhooks = new LinkedHashMap<>();
+        try {
+            new YAMLMapper()
+                    .readTree(text)
+                    .path("webhooks")
+                    .fieldNames()
+                    .forEachRemaining(name -> webhooks.put(name, addedAt(name)));
+            return webhooks;
+        } catch (JsonProcessingException e) {
+            // No tracker uses such a version, so it removes no webhook.
+            return earlierWebhooks;
+        }
+    }
+
+    long addedAt(String webhook) {
+        return earlierWebhooks.getOrDefault(webhook, storedAt);
+    }
 }

@@ -7,6 +7,7 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,7 @@ class RulesLogTest {
     void shouldKeepTheRulesInUseIfNoVersionIsValid() {
         log.apply(record("1|a", VANS));
         RulesInUse used = RulesInUse.NONE.next(log.versions(), DescriptorLimits.DEFAULT);
-        List<RulesVersion> invalid = List.of(new RulesVersion(30, "\0", "", 0));
+        List<RulesVersion> invalid = List.of(new RulesVersion(30, "\0", "", 0, Map.of()));
 
         assertThat(used.next(invalid, DescriptorLimits.DEFAULT).rules()).isSameAs(used.rules());
         assertThat(RulesInUse.NONE.next(invalid, DescriptorLimits.DEFAULT).rules())

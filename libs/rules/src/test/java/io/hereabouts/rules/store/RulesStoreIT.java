@@ -11,6 +11,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -65,6 +66,18 @@ class RulesStoreIT {
         assertThat(store.set(winner.text(), "ann")).isEqualTo(winner);
         assertThat(store.versions()).containsExactly(winner, base);
         await().until(() -> follower.current().version().equals(winner));
+    }
+
+    @Test
+    void shouldPassOnWhenEachWebhookWasAddedUntilItIsRemoved() {
+        RulesVersion first = store.set("webhooks: {kept: {url: a}, renewed: {url: a}}", "");
+        store.set("webhooks: {kept: {url: b}}", "");
+        store.set("webhooks: {", "");
+        await().until(() -> System.currentTimeMillis() > first.storedAt());
+
+        RulesVersion last = store.set("webhooks: {kept: {url: c}, renewed: {url: a}}", "");
+
+        assertThat(last.webhooks()).isEqualTo(Map.of("kept", first.storedAt(), "renewed", last.storedAt()));
     }
 
     @Test

@@ -26,14 +26,17 @@ record Subject(String name, List<Integer> types) {
      * The schema ids of the record types in each Kafka topic. The key is a regular expression for the name of the Kafka
      * topic without its prefix.
      */
-    private static final Map<String, List<Integer>> TYPES = Map.of(
-            "publications(\\.g\\d+)?|retained|events", List.of(SchemaIds.PUBLICATION),
-            "interests", List.of(SchemaIds.INTEREST_REQUEST),
-            "filters(\\.g\\d+)?",
-                    List.of(SchemaIds.SLICE, SchemaIds.FILTER_INTEREST, SchemaIds.OWNER, SchemaIds.BARRIER),
-            "deliveries\\..+",
-                    List.of(SchemaIds.DELIVERY, SchemaIds.RESOLVED, SchemaIds.APPLIED, SchemaIds.NEIGHBORHOOD_STATUS),
-            "sessions",
+    private static final Map<String, List<Integer>> TYPES = Map.ofEntries(
+            Map.entry("publications(\\.g\\d+)?|retained|events", List.of(SchemaIds.PUBLICATION)),
+            Map.entry("interests", List.of(SchemaIds.INTEREST_REQUEST)),
+            Map.entry(
+                    "filters(\\.g\\d+)?",
+                    List.of(SchemaIds.SLICE, SchemaIds.FILTER_INTEREST, SchemaIds.OWNER, SchemaIds.BARRIER)),
+            Map.entry(
+                    "deliveries\\..+",
+                    List.of(SchemaIds.DELIVERY, SchemaIds.RESOLVED, SchemaIds.APPLIED, SchemaIds.NEIGHBORHOOD_STATUS)),
+            Map.entry(
+                    "sessions",
                     List.of(
                             SchemaIds.SESSION_CLAIM,
                             SchemaIds.SESSION_CURSOR,
@@ -43,12 +46,13 @@ record Subject(String name, List<Integer> types) {
                             SchemaIds.TRACK_PAGE,
                             SchemaIds.EDGE_CHECKPOINT,
                             SchemaIds.UPLOAD_WATERMARK,
-                            SchemaIds.STORED_ADMISSION),
-            "edges", List.of(SchemaIds.EDGE_LEASE, SchemaIds.EDGE_REMOVAL, SchemaIds.UPTIME_CHECKPOINT),
-            "entities", List.of(SchemaIds.ENTITY),
-            "state", List.of(SchemaIds.ENTITY_STATE),
-            "tracker(\\.g\\d+)?-entities-changelog", List.of(SchemaIds.TRACKED_ENTITY),
-            "generations", List.of(SchemaIds.PARTITION_EXPANSION_STATE));
+                            SchemaIds.STORED_ADMISSION)),
+            Map.entry("edges", List.of(SchemaIds.EDGE_LEASE, SchemaIds.EDGE_REMOVAL, SchemaIds.UPTIME_CHECKPOINT)),
+            Map.entry("entities", List.of(SchemaIds.ENTITY)),
+            Map.entry("state", List.of(SchemaIds.ENTITY_STATE)),
+            Map.entry("tracker(\\.g\\d+)?-entities-changelog", List.of(SchemaIds.TRACKED_ENTITY)),
+            Map.entry("webhook-tests", List.of(SchemaIds.WEBHOOK_TEST_MESSAGE)),
+            Map.entry("generations", List.of(SchemaIds.PARTITION_EXPANSION_STATE)));
 
     /**
      * Returns the subject with this name, even if its Kafka topic does not exist yet. Returns empty if the name does

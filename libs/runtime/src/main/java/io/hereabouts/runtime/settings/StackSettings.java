@@ -47,6 +47,8 @@ public interface StackSettings {
 
     Tracker tracker();
 
+    Webhooks webhooks();
+
     Positions positions();
 
     World world();
@@ -473,6 +475,12 @@ public interface StackSettings {
         /** The time for which an entity is where its last fix says, counted from the fix's own time. */
         @WithDefault("5m")
         Duration maxAge();
+    }
+
+    /** The settings of the trackers for the webhooks in the rules. */
+    interface Webhooks {
+        /** The only directory from which webhooks read their secrets. If absent, they can read none. */
+        Optional<Path> secretsDirectory();
     }
 
     /** The settings for storing the world model, which is the set of all entities. */

@@ -1,0 +1,214 @@
+package io.hereabouts.rules.webhook;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.samskivert.mustache.Mustache;
+import com.samskivert.mustache.MustacheException;
+import com.samskivert.mustache.Template;
+import java.io.Writer;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The template of the body of a webhook's requests. It is either a text in Mustache, or a JSON object whose strings are
+ * such texts. The JSON is written after the strings have been filled in, so no value of an event can change its
+ * structure.
+ *
+ * <p>A section is a condition and never a loop, and there are no partials. The cost of a body is therefore bounded by
+ * the lengths of the template and of the result. Immutable.
+ */
+public final class BodyTemplate {
+
+    public static final String JSON_TYPE = "application/json";
+
+    static final int MAX_CHARACTERS = 8_192;
+
+    /** The maximum number of characters that all Mustache texts of a template produce together. */
+    static final int MAX_RENDERED_CHARACTERS = 262_144;
+
+    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*[\"}]");
+    private static final Mustache.Compiler MUSTACHE = Mustache.compiler()
+            .escapeHTML(false)
+            .defaultValue("")
+            .withCollector(new JsonMembers())
+            .withFormatter(value -> value instanceof TextNode text ? text.textValue() : value.toString());
+
+    private final JsonNode shape;
+    private final Map<String, Template> templates = new HashMap<>();
+
+    private BodyTemplate(JsonNode shape) {
+        this.shape = shape;
+        compile(shape);
+    }
+
+    /**
+     * Parses a template. It is JSON if it begins like a JSON object, and plain text otherwise.
+     *
+     * @throws IllegalArgumentException if the template is too long or malformed
+     */
+    public static BodyTemplate parse(String text) {
+        if (text.length() > MAX_CHARACTERS) {
+            throw new IllegalArgumentException(
+                    "has " + text.length() + " characters, expected at most " + MAX_CHARACTERS);
+        }
+        try {
+            return new BodyTemplate(JSON_OBJECT.matcher(text).lookingAt() ? JSON.readTree(text) : new TextNode(text));
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(
+                    "is malformed JSON; a tag such as {{entity}} must be inside a string: " + e.getOriginalMessage(),
+                    e);
+        }
+    }
+
+    private void compile(JsonNode node) {
+        node.forEach(this::compile);
+        if (node.isTextual()) {
+            try {
+                Template template = MUSTACHE.compile(node.textValue());
+                template.visit(new NoPartials());
+                templates.put(node.textValue(), template);
+            } catch (MustacheException | IndexOutOfBoundsException e) {
+                throw new IllegalArgumentException("is not a Mustache template: " + e.getMessage(), e);
+            }
+        }
+    }
+
+    public String contentType() {
+        return shape.isTextual() ? "text/plain; charset=utf-8" : JSON_TYPE;
+    }
+
+    /**
+     * Returns the body for an event. A tag that names no member of the event gives an empty text.
+     *
+     * @throws IllegalArgumentException if the body would be too long
+     */
+    public String render(JsonNode event) {
+        JsonNode body = fill(shape, event, new BoundedWriter());
+        return body.isTextual() ? body.textValue() : body.toString();
+    }
+
+    private JsonNode fill(JsonNode node, JsonNode event, BoundedWriter out) {
+        if (node.isObject()) {
+            ObjectNode filled = JSON.createObjectNode();
+            node.forEachEntry((name, value) -> filled.set(name, fill(value, event, out)));
+            return filled;
+        }
+        if (node.isArray()) {
+            ArrayNode filled = JSON.createArrayNode();
+            node.forEach(element -> filled.add(fill(element, event, out)));
+            return filled;
+        }
+        Template template = templates.get(node.textValue());
+        if (template == null) {
+            return node;
+        }
+        int start = out.text.length();
+        template.execute(event, out);
+        return new TextNode(out.text.substring(start));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof BodyTemplate template && shape.equals(template.shape);
+    }
+
+    @Override
+    public int hashCode() {
+        return shape.hashCode();
+    }
+
+    private static final class BoundedWriter extends Writer {
+        private final StringBuilder text = new StringBuilder();
+
+        @Override
+        public void write(char[] characters, int offset, int length) {
+            if (text.length() + length > MAX_RENDERED_CHARACTERS) {
+                throw new IllegalArgumentException("the body has more than " + MAX_RENDERED_CHARACTERS + " characters");
+            }
+            text.append(characters, offset, length);
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
+    }
+
+    /** Gives templates the members and elements of JSON values. JMustache would otherwise call Java methods. */
+    private static final class JsonMembers implements Mustache.Collector {
+        private static final Pattern INDEX = Pattern.compile("\\d{1,9}");
+
+        /** Iterates only over the empty list by which JMustache represents the absent value of a section. */
+        @Override
+        public @Nullable Iterator<?> toIterator(Object value) {
+            return value instanceof List<?> absent ? absent.iterator() : null;
+        }
+
+        @Override
+        public Mustache.VariableFetcher createFetcher(Object context, String name) {
+            return JsonMembers::member;
+        }
+
+        private static Object member(Object context, String name) {
+            if (!(context instanceof JsonNode node)) {
+                return Template.NO_FETCHER_FOUND;
+            }
+            JsonNode member =
+                    node.isArray() && INDEX.matcher(name).matches() ? node.get(Integer.parseInt(name)) : node.get(name);
+            if (member == null || member.isNull()) {
+                return Template.NO_FETCHER_FOUND;
+            }
+            return member.isBoolean() ? member.booleanValue() : member;
+        }
+
+        @Override
+        public <K, V> Map<K, V> createFetcherCache() {
+            return new ConcurrentHashMap<>();
+        }
+    }
+
+    private static final class NoPartials implements Mustache.Visitor {
+        @Override
+        public void visitText(String text) {}
+
+        @Override
+        public void visitVariable(String name) {}
+
+        @Override
+        public boolean visitSection(String name) {
+            return true;
+        }
+
+        @Override
+        public boolean visitInvertedSection(String name) {
+            return true;
+        }
+
+        @Override
+        public boolean visitBlock(String name) {
+            return true;
+        }
+
+        @Override
+        public boolean visitParent(String name) {
+            return visitInclude(name);
+        }
+
+        @Override
+        public boolean visitInclude(String name) {
+            throw new IllegalArgumentException("includes the template '" + name + "', but partials are not supported");
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.hereabouts.rules.webhook;
+
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.rules.event.RuleKeys;
+import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A rule that posts events to a URL. Exactly one of {@code url} and {@code urlFile} is present. Files are named by a
+ * path that is absolute, or relative to the trackers' directory of secrets. Immutable.
+ *
+ * @param events selects the events by their whole topic name, which begins with {@link TrackerTopics#EVENTS}
+ * @param url a URL without credentials
+ * @param urlFile the file that contains the URL, if that URL is a secret
+ * @param secretFile the file that contains the secrets with which requests are signed
+ * @param body the template of the requests' bodies; without it, the body is the event
+ * @param replayed whether the events of replayed fixes are sent too
+ */
+public record WebhookRule(
+        String name,
+        TopicFilter events,
+        Optional<WebhookUrl> url,
+        Optional<String> urlFile,
+        Optional<String> secretFile,
+        Optional<BodyTemplate> body,
+        boolean replayed) {
+
+    /** The maximum number of webhooks. Each one costs every tracker a Kafka consumer with two threads. */
+    public static final int MAX_WEBHOOKS = 50;
+
+    private static final Pattern FILE = Pattern.compile("[A-Za-z0-9._/-]{1,255}");
+
+    /** Reads the key {@code webhooks} of a document. An entry with a problem is left out, and the problem recorded. */
+    public static List<WebhookRule> readAll(StrictObject document) {
+        Map<String, StrictObject> entries = document.objectsByName("webhooks");
+        if (entries.size() > MAX_WEBHOOKS) {
+            document.problem("webhooks", "has " + entries.size() + " webhooks, expected at most " + MAX_WEBHOOKS);
+            return List.of();
+        }
+        return entries.entrySet().stream()
+                .flatMap(entry -> read(entry.getKey(), entry.getValue()).stream())
+                .toList();
+    }
+
+    private static Optional<WebhookRule> read(String name, StrictObject entry) {
+        RuleKeys.checkName(name, entry);
+        Optional<TopicFilter> events = entry.require("events").parsed("events", WebhookRule::events);
+        if (entry.has("url") == entry.has("url-file")) {
+            entry.problem("", "expected either 'url' or 'url-file'");
+        }
+        Optional<WebhookUrl> url = entry.parsed("url", WebhookRule::urlWithoutCredentials);
+        Optional<String> urlFile = entry.parsed("url-file", WebhookRule::file);
+        Optional<String> secretFile = entry.parsed("secret-file", WebhookRule::file);
+        Optional<BodyTemplate> body =
+                entry.textOrJson("body").flatMap(text -> entry.attempt("body", () -> BodyTemplate.parse(text)));
+        boolean replayed = entry.flag("replayed");
+        entry.refuseUnknownKeys();
+        return events.map(filter -> new WebhookRule(name, filter, url, urlFile, secretFile, body, replayed));
+    }
+
+    private static TopicFilter events(String text) {
+        if (text.startsWith("$hereabouts/")) {
+            throw new IllegalArgumentException("expected only the part of the topic filter after "
+                    + TrackerTopics.EVENTS + ", such as 'customers/enter/#'");
+        }
+        return TopicFilter.parse(TrackerTopics.EVENTS + TopicFilter.parse(text));
+    }
+
+    private static WebhookUrl urlWithoutCredentials(String text) {
+        WebhookUrl url = WebhookUrl.parse(text);
+        if (url.authorization().isPresent()) {
+            throw new IllegalArgumentException("contains credentials, which must not be stored in the rules;"
+                    + " put the URL into a file, and name that file in 'url-file'");
+        }
+        return url;
+    }
+
+    private static String file(String path) {
+        if (path.startsWith("whsec_")) {
+            throw new IllegalArgumentException(
+                    "is a secret, which must not be stored in the rules; expected the name of a file that contains it");
+        }
+        if (!FILE.matcher(path).matches() || ("/" + path + "/").contains("/../")) {
+            throw new IllegalArgumentException("expected the path of a file in webhooks.secrets-directory, without"
+                    + " '..', and with at most 255 of the characters a-z A-Z 0-9 . _ - /");
+        }
+        return path;
+    }
+
+    /** Returns whether this webhook sends an event with this topic name. */
+    public boolean selects(String topic, boolean isReplayed) {
+        return (replayed || !isReplayed) && events.matches(topic);
+    }
+}

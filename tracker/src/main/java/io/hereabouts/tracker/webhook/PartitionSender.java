@@ -1,0 +1,140 @@
+package io.hereabouts.tracker.webhook;
+
+import dev.failsafe.ExecutionContext;
+import dev.failsafe.Failsafe;
+import dev.failsafe.RetryPolicy;
+import io.hereabouts.rules.webhook.WebhookProgress;
+import io.hereabouts.rules.webhook.WebhookRule;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Sends the {@link Backlog} of one partition, one event at a time, which keeps the events of each entity in order. An
+ * event is retried until it has been delivered or has become a dead letter. No method waits for the receiver.
+ * Thread-safe.
+ */
+final class PartitionSender {
+
+    /** The offset to commit, with the progress that is committed as its metadata. */
+    record Checkpoint(long offset, WebhookProgress progress) {}
+
+    /** A negative delay makes Failsafe use the backoff. */
+    private static final Duration USE_BACKOFF = Duration.ofSeconds(-1);
+
+    private static final RetryPolicy<Outcome> RETRIES = RetryPolicy.<Outcome>builder()
+            .handleResultIf(outcome -> outcome != null && outcome.kind() == Outcome.Kind.FAILED)
+            .withMaxRetries(-1)
+            .withBackoff(Duration.ofSeconds(1), Duration.ofSeconds(30))
+            .withDelayFn(attempts -> Optional.ofNullable(attempts.getLastResult())
+                    .flatMap(Outcome::retryAfter)
+                    .orElse(USE_BACKOFF))
+            .build();
+
+    private final WebhookRule rule;
+    private final Backlog backlog;
+    private final Transport transport;
+    private final WebhookMonitor monitor;
+    private WebhookProgress progress;
+    private boolean isSending;
+    private boolean isStopped;
+
+    /** The attempts to send the current event. Canceling this future ends the retries. */
+    private volatile CompletableFuture<?> attempts = CompletableFuture.completedFuture(null);
+
+    /** Completes when the current event has been removed from the backlog. */
+    private CompletableFuture<?> sent = attempts;
+
+    /**
+     * Creates a sender, which begins when it is given events.
+     *
+     * @param progress the progress that the previous sender of the partition has committed
+     */
+    PartitionSender(
+            WebhookRule rule, Backlog backlog, WebhookProgress progress, Transport transport, WebhookMonitor monitor) {
+        this.rule = rule;
+        this.backlog = backlog;
+        this.progress = progress;
+        this.transport = transport;
+        this.monitor = monitor;
+    }
+
+    /** Adds the next events that the consumer has read and the webhook selects. */
+    synchronized void add(List<ConsumerRecord<byte[], byte[]>> events) {
+        events.forEach(backlog::add);
+        sendNext();
+    }
+
+    /** See {@link Backlog#continueFrom}. */
+    synchronized long continueFrom(long position) {
+        return backlog.continueFrom(position);
+    }
+
+    /** See {@link Backlog#skipTo}. Reports the events that are lost. */
+    synchronized void skipTo(long offset) {
+        long lost = backlog.skipTo(offset);
+        if (lost > 0) {
+            String why = "Kafka has deleted up to " + lost + " unsent events, which were older than topics.retention";
+            progress = progress.afterLoss(why, lost, System.currentTimeMillis());
+            monitor.lost(lost, why);
+        }
+    }
+
+    private void sendNext() {
+        ConsumerRecord<byte[], byte[]> event = backlog.first();
+        if (event == null || isSending || isStopped) {
+            return;
+        }
+        isSending = true;
+        CompletableFuture<Outcome> outcome = Failsafe.with(RETRIES)
+                .with(transport.threads())
+                .getStageAsync((ExecutionContext<Outcome> context) -> attempt(event, context.isFirstAttempt()));
+        attempts = outcome;
+        // The callback is asynchronous because Failsafe holds a lock while it completes its future.
+        sent = outcome.thenRunAsync(this::removeFirst, transport.threads());
+    }
+
+    private CompletableFuture<Outcome> attempt(ConsumerRecord<byte[], byte[]> event, boolean isFirst) {
+        return transport.send(rule, event).thenApply(outcome -> note(outcome, isFirst));
+    }
+
+    private synchronized Outcome note(Outcome outcome, boolean isFirstAttempt) {
+        long now = System.currentTimeMillis();
+        progress = switch (outcome.kind()) {
+            case DELIVERED -> progress.afterDelivery(now);
+            case REFUSED -> progress.afterRefusal(outcome.detail(), now);
+            // One failure is no outage: a receiver may close an idle connection just as a request is sent.
+            case FAILED -> progress.afterFailure(outcome.detail(), /* isLasting= */ !isFirstAttempt, now);
+        };
+        monitor.attempted(outcome);
+        return outcome;
+    }
+
+    private synchronized void removeFirst() {
+        backlog.removeFirst();
+        isSending = false;
+        sendNext();
+    }
+
+    synchronized Checkpoint checkpoint() {
+        ConsumerRecord<byte[], byte[]> first = backlog.first();
+        return new Checkpoint(
+                backlog.offset(), progress.withBacklog(backlog.size(), first == null ? 0 : first.timestamp()));
+    }
+
+    /**
+     * Begins no further event. The returned future completes when the current event has been sent, or at once if the
+     * receiver is failing. Waiting for it avoids a duplicate.
+     */
+    synchronized CompletableFuture<?> finish() {
+        isStopped = true;
+        return progress.failing() ? CompletableFuture.completedFuture(null) : sent;
+    }
+
+    /** Ends the retries of the current event, after {@link #finish}. A request that is in progress is not aborted. */
+    void cancel() {
+        attempts.cancel(false);
+    }
+}

@@ -1,0 +1,289 @@
+package io.hereabouts.tracker.webhook;
+
+import io.hereabouts.rules.webhook.StoredWebhook;
+import io.hereabouts.rules.webhook.TestEvents;
+import io.hereabouts.rules.webhook.WebhookProgress;
+import io.hereabouts.rules.webhook.WebhookRule;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This tracker's member of the consumer group of one webhook. It passes the events that the webhook selects to a
+ * {@link PartitionSender} for each partition, and commits their offsets after they have been sent. A crash can
+ * therefore cause duplicates, but no loss. The consumer never waits for the receiver, so it stays in its group through
+ * any outage.
+ *
+ * <p>The group also reads the only partition of {@code webhook-tests}, so exactly one tracker answers a request for a
+ * test event. Except for {@link #change}, the object is confined to the thread of its {@link TopicFollower}.
+ */
+final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WebhookConsumer.class);
+    private static final long COMMIT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long the requests in progress may take when partitions are given up. Slower ones are sent again. */
+    private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The memory for the events of all partitions together, and also the limit of a fetch. */
+    private static final int MAX_BYTES = 1 << 20;
+
+    private final WebhookSettings settings;
+    private final long since;
+    private final Secrets secrets;
+    private final Transport transport;
+    private final WebhookMonitor monitor;
+    private final TopicReader reader;
+    private final Consumer<byte[], byte[]> consumer;
+    private final TopicPartition tests;
+    private final Map<TopicPartition, PartitionSender> senders = new HashMap<>();
+
+    private volatile WebhookRule latestRule;
+    private WebhookRule rule;
+    private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
+    private long committedAt;
+
+    /** The offset after the last record of {@code webhook-tests} that has been handled, or -1. */
+    private long testsOffset = -1;
+
+    WebhookConsumer(
+            StoredWebhook webhook,
+            WebhookSettings settings,
+            Secrets secrets,
+            Transport transport,
+            WebhookMonitor monitor) {
+        this.settings = settings;
+        this.since = webhook.since();
+        this.rule = webhook.rule();
+        this.latestRule = rule;
+        this.secrets = secrets;
+        this.transport = transport;
+        this.monitor = monitor;
+        this.tests = new TopicPartition(settings.topics().webhookTests(), 0);
+        Map<String, Object> kafka =
+                settings.kafka().committedConsumer("hereabouts-webhook-" + rule.name() + "-" + since);
+        kafka.put(ConsumerConfig.GROUP_ID_CONFIG, webhook.group(settings.topics()));
+        kafka.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
+        kafka.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 500);
+        kafka.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MAX_BYTES);
+        kafka.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, MAX_BYTES / 4);
+        this.reader = TopicReader.open(kafka);
+        this.consumer = reader.consumer();
+    }
+
+    /** Joins the consumer group on a background thread, which runs until the returned follower is closed. */
+    TopicFollower start() {
+        consumer.subscribe(List.of(settings.topics().events(), tests.topic()), this);
+        TopicFollower follower = new TopicFollower(reader, this);
+        follower.start();
+        return follower;
+    }
+
+    /** Replaces the rule, also for the events of the backlog. Any thread may call this method. */
+    void change(WebhookRule changed) {
+        latestRule = changed;
+    }
+
+    @Override
+    public void poll() {
+        Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records = read().stream()
+                .collect(Collectors.groupingBy(record -> new TopicPartition(record.topic(), record.partition())));
+        records.getOrDefault(tests, List.of()).forEach(this::answerTest);
+        WebhookRule latest = latestRule;
+        if (!latest.equals(rule)) {
+            // New senders read the backlog again, because the new rule may select other events.
+            rule = latest;
+            Set<TopicPartition> partitions = Set.copyOf(senders.keySet());
+            consumer.pause(partitions);
+            stopAndCommit(partitions);
+        }
+        // All records are passed on before the next call to Kafka, which may fail.
+        senders.forEach((partition, sender) -> sender.add(records.getOrDefault(partition, List.of()).stream()
+                .filter(this::isSelected)
+                .toList()));
+        senders.forEach((partition, sender) -> {
+            long position = consumer.position(partition);
+            long next = sender.continueFrom(position);
+            if (next != position) {
+                consumer.seek(partition, next);
+            }
+        });
+        startPausedPartitions();
+        if (System.nanoTime() - committedAt >= COMMIT_INTERVAL_NANOS) {
+            monitor.update(commit(senders));
+        }
+    }
+
+    private List<ConsumerRecord<byte[], byte[]>> read() {
+        try {
+            return reader.poll();
+        } catch (OffsetOutOfRangeException e) {
+            consumer.beginningOffsets(e.partitions()).forEach((partition, beginning) -> {
+                Optional.ofNullable(senders.get(partition)).ifPresent(sender -> sender.skipTo(beginning));
+                consumer.seek(partition, beginning);
+            });
+            return List.of();
+        }
+    }
+
+    /** Returns whether the webhook sends a record. The event forwarder reports undecodable records. */
+    private boolean isSelected(ConsumerRecord<byte[], byte[]> record) {
+        try {
+            Publication event =
+                    Framing.decode(Objects.requireNonNullElse(record.value(), new byte[0]), Publication.class);
+            return rule.selects(event.getTopic(), ReplayedProperty.isIn(event, settings.names()));
+        } catch (UndecodableException e) {
+            return false;
+        }
+    }
+
+    private void answerTest(ConsumerRecord<byte[], byte[]> record) {
+        testsOffset = record.offset() + 1;
+        boolean isRequest = TestEvents.decode(record)
+                .filter(message ->
+                        message.getResult() == null && message.getWebhook().equals(rule.name()))
+                .isPresent();
+        if (isRequest && System.currentTimeMillis() - record.timestamp() < TestEvents.TIMEOUT.toMillis()) {
+            transport.test(latestRule, record.key());
+        }
+    }
+
+    /**
+     * Pauses new partitions until {@link #startPausedPartitions} has found their offsets. That needs requests to Kafka,
+     * which could not be repeated if they failed here. The seek only keeps the consumer from looking for a position.
+     */
+    @Override
+    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        partitions.forEach(partition -> consumer.seek(partition, 0));
+        consumer.pause(partitions);
+    }
+
+    private void startPausedPartitions() {
+        Set<TopicPartition> partitions = Set.copyOf(consumer.paused());
+        if (partitions.isEmpty()) {
+            return;
+        }
+        int maxBytes = MAX_BYTES / settings.topics().entityPartitions();
+        offsetsOf(partitions).forEach((partition, offset) -> {
+            consumer.seek(partition, offset.offset());
+            if (!partition.equals(tests)) {
+                Backlog backlog = new Backlog(offset.offset(), maxBytes);
+                WebhookProgress progress = WebhookProgress.fromMetadata(offset.metadata());
+                senders.put(partition, new PartitionSender(rule, backlog, progress, transport, monitor));
+            }
+        });
+        consumer.resume(partitions);
+        // The next commit is delayed until the backlog has been counted.
+        committedAt = System.nanoTime();
+        committed = Map.of();
+    }
+
+    /** Returns the committed offset of each partition, or else the first offset since the webhook was added. */
+    private Map<TopicPartition, OffsetAndMetadata> offsetsOf(Set<TopicPartition> partitions) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>(consumer.committed(partitions));
+        offsets.values().removeIf(Objects::isNull);
+        Set<TopicPartition> unknown = new HashSet<>(partitions);
+        unknown.removeAll(offsets.keySet());
+        if (!unknown.isEmpty()) {
+            // The ends are requested first, so that an event which arrives between the two requests is not skipped.
+            Map<TopicPartition, Long> ends = consumer.endOffsets(unknown);
+            Map<TopicPartition, OffsetAndTimestamp> firsts =
+                    consumer.offsetsForTimes(unknown.stream().collect(Collectors.toMap(each -> each, each -> since)));
+            ends.forEach((partition, end) -> {
+                OffsetAndTimestamp first = firsts.get(partition);
+                offsets.put(partition, new OffsetAndMetadata(first == null ? end : first.offset()));
+            });
+        }
+        return offsets;
+    }
+
+    /** Also called when the consumer is closed. */
+    @Override
+    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        stopAndCommit(partitions);
+        testsOffset = -1;
+    }
+
+    @Override
+    public void onPartitionsLost(Collection<TopicPartition> partitions) {
+        stop(partitions, Duration.ZERO);
+        testsOffset = -1;
+    }
+
+    private void stopAndCommit(Collection<TopicPartition> partitions) {
+        commit(stop(partitions, FINISH_TIMEOUT));
+    }
+
+    /** Stops the senders of these partitions after waiting for their current requests, and returns the senders. */
+    private Map<TopicPartition, PartitionSender> stop(Collection<TopicPartition> partitions, Duration wait) {
+        Map<TopicPartition, PartitionSender> stopped = new HashMap<>(senders);
+        stopped.keySet().retainAll(partitions);
+        senders.keySet().removeAll(stopped.keySet());
+        CompletableFuture.allOf(
+                        stopped.values().stream().map(PartitionSender::finish).toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, wait.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        stopped.values().forEach(PartitionSender::cancel);
+        return stopped;
+    }
+
+    /** Commits the checkpoints of the senders if they have changed, and returns the sum of their progress. */
+    private WebhookProgress commit(Map<TopicPartition, PartitionSender> of) {
+        committedAt = System.nanoTime();
+        // A missing secret is reported at once, and not only when the first event fails.
+        Optional<String> unusable = secrets.problem(rule);
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        WebhookProgress sum = WebhookProgress.NONE;
+        for (Map.Entry<TopicPartition, PartitionSender> sender : of.entrySet()) {
+            PartitionSender.Checkpoint checkpoint = sender.getValue().checkpoint();
+            WebhookProgress progress = unusable.isEmpty()
+                    ? checkpoint.progress()
+                    : checkpoint
+                            .progress()
+                            .afterFailure(unusable.get(), /* isLasting= */ true, System.currentTimeMillis());
+            offsets.put(sender.getKey(), new OffsetAndMetadata(checkpoint.offset(), progress.toMetadata()));
+            sum = sum.plus(progress);
+        }
+        if (testsOffset >= 0) {
+            offsets.put(tests, new OffsetAndMetadata(testsOffset));
+        }
+        try {
+            if (!offsets.equals(committed)) {
+                consumer.commitSync(offsets, COMMIT_TIMEOUT);
+                committed = offsets;
+            }
+        } catch (CommitFailedException | RebalanceInProgressException | TimeoutException e) {
+            LOG.debug("Failed to commit the offsets of webhook {}, which may send duplicates", rule.name(), e);
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,146 @@
+package io.hereabouts.tracker.webhook;
+
+import io.hereabouts.rules.webhook.StoredWebhook;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.ops.HealthCheck;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DeleteConsumerGroupsOptions;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The webhooks of one tracker. Each webhook is a consumer group of the Kafka topic {@code events}, so its events wait
+ * in Kafka, the trackers share its partitions, and it delays nothing else. A failing receiver does not affect the
+ * health check. Thread-safe.
+ */
+public final class Webhooks implements HealthCheck, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Webhooks.class);
+    private static final int DELETE_TIMEOUT_MILLIS = 5_000;
+
+    private record Running(WebhookConsumer consumer, TopicFollower follower, WebhookMonitor monitor) {}
+
+    private final WebhookSettings settings;
+    private final Secrets secrets;
+    private final MeterRegistry registry;
+    private final Map<String, Running> byGroup = new ConcurrentHashMap<>();
+
+    /** The consumers that are being closed in the background. */
+    private final List<CompletableFuture<?>> closing = new ArrayList<>();
+
+    /** Null until the first webhook, so that a tracker without webhooks starts no HTTP client. */
+    private @Nullable Transport transport;
+
+    private boolean isClosed;
+
+    /** Creates an instance without webhooks. */
+    public Webhooks(WebhookSettings settings, MeterRegistry registry) {
+        this.settings = settings;
+        this.secrets = new Secrets(settings.secrets());
+        this.registry = registry;
+    }
+
+    /**
+     * Starts, changes and removes webhooks, so that exactly these run. A changed webhook keeps its backlog, and a
+     * removed webhook loses it. Does not wait for Kafka.
+     *
+     * @throws KafkaException if a Kafka client cannot be created; call this method again
+     */
+    public synchronized void update(List<StoredWebhook> webhooks) {
+        if (isClosed) {
+            return;
+        }
+        Map<String, StoredWebhook> wanted =
+                webhooks.stream().collect(Collectors.toMap(each -> each.group(settings.topics()), each -> each));
+        closing.removeIf(CompletableFuture::isDone);
+        for (String group : Set.copyOf(byGroup.keySet())) {
+            if (!wanted.containsKey(group)) {
+                closing.add(stop(group).thenRun(() -> delete(group)));
+            }
+        }
+        wanted.forEach((group, webhook) -> byGroup.computeIfAbsent(group, absent -> start(webhook))
+                .consumer()
+                .change(webhook.rule()));
+    }
+
+    private Running start(StoredWebhook webhook) {
+        if (transport == null) {
+            transport = new Transport(settings.kafka(), settings.topics(), secrets);
+        }
+        WebhookMonitor monitor = new WebhookMonitor(webhook.name(), registry);
+        try {
+            WebhookConsumer consumer = new WebhookConsumer(webhook, settings, secrets, transport, monitor);
+            return new Running(consumer, consumer.start(), monitor);
+        } catch (KafkaException e) {
+            monitor.removeMetrics();
+            throw e;
+        }
+    }
+
+    private CompletableFuture<Void> stop(String group) {
+        Running running = Objects.requireNonNull(byGroup.remove(group));
+        running.monitor().removeMetrics();
+        return CompletableFuture.runAsync(
+                running.follower()::close, Objects.requireNonNull(transport).threads());
+    }
+
+    /**
+     * Deletes the group of a removed webhook, which succeeds for the last tracker that leaves it. A group that stays
+     * behind is never used again, and Kafka deletes it after {@code offsets.retention.minutes}.
+     */
+    private void delete(String group) {
+        try (Admin admin = Admin.create(settings.kafka().base("hereabouts-webhook-removal"))) {
+            admin.deleteConsumerGroups(
+                            List.of(group), new DeleteConsumerGroupsOptions().timeoutMs(DELETE_TIMEOUT_MILLIS))
+                    .all()
+                    .get();
+        } catch (ExecutionException e) {
+            LOG.debug("Did not delete the consumer group {}", group, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return byGroup.values().stream()
+                .flatMap(running -> running.follower().dead().stream())
+                .findAny();
+    }
+
+    @Override
+    public List<String> notReady() {
+        return byGroup.values().stream()
+                .flatMap(running -> running.follower().notReady().stream())
+                .limit(1)
+                .toList();
+    }
+
+    /** Commits the progress of all webhooks, and leaves their consumer groups. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        Set.copyOf(byGroup.keySet()).forEach(group -> closing.add(stop(group)));
+        try {
+            closing.forEach(CompletableFuture::join);
+        } finally {
+            if (transport != null) {
+                transport.close();
+                transport = null;
+            }
+        }
+    }
+}

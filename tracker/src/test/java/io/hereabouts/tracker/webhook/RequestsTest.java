@@ -1,0 +1,270 @@
+package io.hereabouts.tracker.webhook;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.hereabouts.rules.webhook.RefusedAddresses;
+import io.hereabouts.runtime.ops.OpsAddress;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.testkit.process.EdgeKeystore;
+import io.hereabouts.testkit.process.Ports;
+import io.hereabouts.testkit.process.WebhookReceiver;
+import io.hereabouts.testkit.process.WebhookReceiver.Post;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests single requests against real HTTP servers. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(60)
+class RequestsTest {
+
+    private static final Event EVENT = new Event("9678c6890a074076ad3560d336b5447e", "{\"entity\":\"Straße/7\"}");
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private Path directory;
+    private Requests requests;
+    private WebhookReceiver receiver;
+
+    @BeforeAll
+    void startClient(@TempDir Path secrets) {
+        directory = secrets;
+        requests = new Requests(new Secrets(Optional.of(secrets)), threads, Duration.ofMinutes(2));
+    }
+
+    @AfterAll
+    void stopClient() {
+        requests.close();
+        threads.shutdown();
+    }
+
+    @BeforeEach
+    void startReceiver() throws Exception {
+        receiver = new WebhookReceiver(0);
+    }
+
+    @AfterEach
+    void stopReceiver() {
+        receiver.close();
+    }
+
+    private Outcome post(String keys) throws Exception {
+        return requests.post(Hooks.rule("hook", "events: '#', " + keys), EVENT).get();
+    }
+
+    private Outcome postTo(String url) throws Exception {
+        return post("url: '" + url + "'");
+    }
+
+    @Test
+    void shouldPostTheEventWithTheHeadersOfStandardWebhooks() throws Exception {
+        long before = Instant.now().getEpochSecond();
+
+        assertThat(postTo(receiver.url("/a%2Fb//c?sig=x%2By&v")).kind()).isEqualTo(Outcome.Kind.DELIVERED);
+
+        Post post = receiver.posts().get(0);
+        assertThat(post.method() + " " + post.uri()).isEqualTo("POST /a%2Fb//c?sig=x%2By&v");
+        assertThat(post.body()).isEqualTo(EVENT.json());
+        assertThat(post.header("Content-Type")).isEqualTo("application/json");
+        assertThat(post.id()).isEqualTo(EVENT.id());
+        assertThat(Long.parseLong(post.header("webhook-timestamp")))
+                .isBetween(before, Instant.now().getEpochSecond());
+        assertThat(post.headers().containsKey("webhook-signature")).isFalse();
+    }
+
+    @Test
+    void shouldSignTheRenderedBodyWithEachSecretThatTheFileHasNow() throws Exception {
+        String keys = "url: '" + receiver.url("/") + "', secret-file: key, body: 'At {{entity}}'";
+        Files.writeString(directory.resolve("key"), "whsec_" + base64("old".getBytes(UTF_8)) + "\n");
+        post(keys);
+        Files.writeString(
+                directory.resolve("key"), base64("new".getBytes(UTF_8)) + "\n" + base64("old".getBytes(UTF_8)));
+        post(keys);
+
+        Post first = receiver.posts().get(0);
+        Post second = receiver.posts().get(1);
+        assertThat(first.body()).isEqualTo("At Straße/7");
+        assertThat(first.header("Content-Type")).isEqualToIgnoringCase("text/plain; charset=utf-8");
+        assertThat(first.header("webhook-signature")).isEqualTo(signature(first, "old"));
+        assertThat(second.header("webhook-signature"))
+                .isEqualTo(signature(second, "new") + " " + signature(second, "old"));
+    }
+
+    /** Signs as the specification says, without the library that the tracker uses. */
+    private static String signature(Post post, String key) throws Exception {
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"));
+        String signed = post.id() + "." + post.header("webhook-timestamp") + "." + post.body();
+        return "v1," + base64(mac.doFinal(signed.getBytes(UTF_8)));
+    }
+
+    private static String base64(byte[] bytes) {
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    @Test
+    void shouldSendNothingUnsignedWhileTheSecretIsMissing() throws Exception {
+        assertThat(post("url: '" + receiver.url("/") + "', secret-file: missing"))
+                .isEqualTo(Outcome.failed("secret-file missing does not exist in " + directory));
+        assertThat(receiver.posts()).isEmpty();
+    }
+
+    @Test
+    void shouldSendTheCredentialsOfAUrlFromAFile() throws Exception {
+        Files.writeString(directory.resolve("url"), receiver.url("/topic\n").replace("//", "//ann:p%40ss@"));
+
+        post("url-file: url");
+
+        assertThat(receiver.posts().get(0).header("Authorization"))
+                .isEqualTo("Basic " + base64("ann:p@ss".getBytes(UTF_8)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, DELIVERED",
+        "202, DELIVERED",
+        "400, REFUSED",
+        "409, REFUSED",
+        "410, REFUSED",
+        "413, REFUSED",
+        "422, REFUSED",
+        "401, FAILED",
+        "403, FAILED",
+        "404, FAILED",
+        "407, FAILED",
+        "408, FAILED",
+        "415, FAILED",
+        "429, FAILED",
+        "500, FAILED",
+        "503, FAILED"
+    })
+    void shouldGiveUpOnlyOnAPermanentRefusal(int status, Outcome.Kind kind) throws Exception {
+        receiver.answerWith(WebhookReceiver.status(status));
+
+        Outcome outcome = postTo(receiver.url("/"));
+
+        assertThat(outcome.kind()).isEqualTo(kind);
+        assertThat(outcome.detail()).startsWith("HTTP " + status + " ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"120 | 120", "Thu, 1 Jan 1970 00:00:45 GMT | 45", "999999999999 | 3600", "0 |", "-5 |", "soon |"})
+    void shouldReadRetryAfter(String header, Long seconds) {
+        assertThat(Outcome.of(429, header, Instant.EPOCH).retryAfter())
+                .isEqualTo(Optional.ofNullable(seconds).map(Duration::ofSeconds));
+    }
+
+    @Test
+    void shouldNeitherFollowARedirectNorKeepACookie() throws Exception {
+        receiver.answerWith((post, exchange) -> {
+            exchange.getResponseHeaders().add("Location", "/elsewhere");
+            exchange.getResponseHeaders().add("Set-Cookie", "a=b");
+            exchange.getResponseHeaders().add("Retry-After", "7");
+            exchange.sendResponseHeaders(307, -1);
+        });
+
+        postTo(receiver.url("/"));
+        Outcome outcome = postTo(receiver.url("/"));
+
+        assertThat(outcome.kind()).isEqualTo(Outcome.Kind.FAILED);
+        assertThat(outcome.detail()).contains("redirects are not followed");
+        assertThat(outcome.retryAfter()).contains(Duration.ofSeconds(7));
+        assertThat(receiver.posts()).hasSize(2).noneMatch(post -> post.headers().containsKey("Cookie"));
+    }
+
+    /** The rule is accepted, because this host is 169.254.169.254 only after it has been resolved. */
+    @Test
+    void shouldRefuseALinkLocalAddressWhenItConnects() throws Exception {
+        assertThat(postTo("http://2852039166/latest"))
+                .isEqualTo(Outcome.failed("cannot connect: " + RefusedAddresses.REASON));
+    }
+
+    @Test
+    void shouldBeRefusedByThePortsOfHereabouts() throws Exception {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of()))) {
+            endpoint.serve("POST", "/disconnect", List.of(), request -> null);
+
+            assertThat(postTo("http://127.0.0.1:" + endpoint.port() + "/disconnect")
+                            .status())
+                    .isEqualTo(403);
+        }
+    }
+
+    @Test
+    void shouldStopReadingAnEndlessAnswer() throws Exception {
+        receiver.answerWith((post, exchange) -> {
+            exchange.sendResponseHeaders(200, 0);
+            while (true) {
+                exchange.getResponseBody().write(new byte[4_096]);
+            }
+        });
+
+        assertThat(postTo(receiver.url("/")).kind()).isEqualTo(Outcome.Kind.DELIVERED);
+    }
+
+    @Test
+    void shouldDescribeFailuresWithoutTheUrl() throws Exception {
+        receiver.answerWith((post, exchange) -> {});
+
+        assertThat(postTo(receiver.url("/SECRET")))
+                .isEqualTo(Outcome.failed("the connection has ended without a valid HTTP answer (EOFException)"));
+        assertThat(postTo("http://127.0.0.1:" + Ports.free() + "/SECRET"))
+                .isEqualTo(Outcome.failed("cannot connect: Connection refused"));
+        try (ServerSocket silent = new ServerSocket(0);
+                Requests impatient = new Requests(new Secrets(Optional.empty()), threads, Duration.ofMillis(50))) {
+            String keys = "events: '#', url: 'http://127.0.0.1:" + silent.getLocalPort() + "/SECRET'";
+
+            assertThat(impatient.post(Hooks.rule("hook", keys), EVENT).get().detail())
+                    .startsWith("no answer within");
+        }
+    }
+
+    @Test
+    void shouldNotTrustAnUnknownCertificate(@TempDir Path keys) throws Exception {
+        EdgeKeystore files = EdgeKeystore.make(keys);
+        char[] password = Files.readString(files.passwordFile()).toCharArray();
+        KeyManagerFactory key = KeyManagerFactory.getInstance("PKIX");
+        key.init(KeyStore.getInstance(files.keystore().toFile(), password), password);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(key.getKeyManagers(), null, null);
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(tls));
+        server.start();
+        try {
+            assertThat(postTo("https://127.0.0.1:" + server.getAddress().getPort() + "/")
+                            .detail())
+                    .startsWith("TLS has failed: unable to find valid certification path");
+        } finally {
+            server.stop(0);
+        }
+    }
+}
