@@ -118,7 +118,11 @@ services:
   tracker:
     <<: *hereabouts
     command: tracker
-    environment: *world
+    environment:
+      <<: *world
+      HEREABOUTS_WEBHOOKS_SECRETS_DIRECTORY: /run/secrets
+    volumes:
+      - "${WEBHOOK_SECRETS:-./deploy/docker/secrets}:/run/secrets:ro"
     stop_grace_period: 60s
     depends_on:
       topics:

@@ -30,6 +30,11 @@ security:
   # Set this to install without a security file. Everybody who can reach a pod may then do everything.
   allowUnauthenticated: false
 
+webhooks:
+  # A Secret with the files that webhooks name in secret-file and url-file.
+  # All keys of the Secret are mounted in /etc/hereabouts/webhooks, in the trackers only.
+  existingSecret: ""
+
 mqtt:
   # The listeners for clients inside the cluster: tcp (1883), tls (8883), websocket (8000), secure-websocket (8443).
   listeners: [tcp]

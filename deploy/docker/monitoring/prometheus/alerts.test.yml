@@ -223,6 +223,22 @@ tests:
           - {labels: '{alertname="HereaboutsCollectionStale",instance="c"}', value: 1}
           - {labels: '{alertname="HereaboutsTrackerFull",instance="e"}', value: 1}
 
+  - name: a webhook that is far behind or gives up events, not one that only retries
+    interval: 1m
+    input_series:
+      - {series: 'hereabouts_tracker_webhook_delay_seconds{webhook="a"}', values: 0+60x9}
+      - {series: 'hereabouts_tracker_webhook_delay_seconds{webhook="b"}', values: 0+60x4 0x4}
+      - {series: 'hereabouts_tracker_webhook_requests_total{webhook="b",outcome="failed"}', values: 0+2x9}
+      - {series: 'hereabouts_tracker_webhook_requests_total{webhook="c",outcome="refused"}', values: 0x5 1x3}
+      - {series: 'hereabouts_tracker_webhook_lost_total{webhook="d"}', values: 0x5 9x3}
+    promql_expr_test:
+      - expr: sum by (alertname, webhook) (ALERTS{alertname=~"HereaboutsWebhook.*",alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="HereaboutsWebhookDelayed",webhook="a"}', value: 1}
+          - {labels: '{alertname="HereaboutsWebhookDropsEvents",webhook="c"}', value: 1}
+          - {labels: '{alertname="HereaboutsWebhookDropsEvents",webhook="d"}', value: 1}
+
   - name: interests that keep waiting
     interval: 1m
     input_series:

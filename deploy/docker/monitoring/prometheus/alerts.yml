@@ -142,6 +142,23 @@ groups:
           summary: "{{ $labels.instance }} cannot resolve the geofence collection {{ $labels.collection }}"
           description: The collection keeps its last geofences. The log of the tracker gives the reason.
 
+      - alert: HereaboutsWebhookDelayed
+        expr: hereabouts_tracker_webhook_delay_seconds > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Events have waited {{ $value | humanizeDuration }} for the webhook {{ $labels.webhook }}"
+          description: Run 'hereabouts doctor' for the last error. Kafka deletes the events after topics.retention.
+
+      - alert: HereaboutsWebhookDropsEvents
+        expr: |
+          increase(hereabouts_tracker_webhook_requests_total{outcome="refused"}[5m]) > 0
+          or increase(hereabouts_tracker_webhook_lost_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The webhook {{ $labels.webhook }} has given up events"
+          description: Run 'hereabouts doctor'. Refused events are in the Kafka topic dead-letters.
+
       - alert: HereaboutsPublishersPaused
         expr: hereabouts_edge_publishers_paused > 0
         for: 5m

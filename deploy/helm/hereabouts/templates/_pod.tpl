@@ -29,6 +29,11 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
   {{- $_ := set $settings "security.file" "/etc/hereabouts/security/security.yaml" }}
 {{- end }}
 
+{{- if and $values.webhooks.existingSecret (eq .component "tracker") }}
+  {{- $_ := set $secrets "webhooks" $values.webhooks.existingSecret }}
+  {{- $_ := set $settings "webhooks.secrets-directory" "/etc/hereabouts/webhooks" }}
+{{- end }}
+
 {{- if eq .component "edge" }}
   {{- $_ := set $settings "mqtt.host" "0.0.0.0" }}
   {{- $_ := set $settings "mqtt.listeners" (include "hereabouts.listeners" .) }}

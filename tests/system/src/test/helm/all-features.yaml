@@ -36,3 +36,4 @@ affinity:
     requiredDuringSchedulingIgnoredDuringExecution:
       nodeSelectorTerms: [{matchExpressions: [{key: pool, operator: In, values: [mqtt]}]}]
 serviceAccountName: default
+webhooks: {existingSecret: webhooks}

@@ -62,7 +62,7 @@ class HelmProcessesIT {
         directory = temporary;
         startKafka();
         createDatabase();
-        createMqttSecrets();
+        createSecrets();
         chart = Chart.render(values.toArray(String[]::new));
         for (String component : SERVERS) {
             pods.put(component, createPod(chart, component, "127.0.0." + (2 + SERVERS.indexOf(component))));
@@ -207,7 +207,7 @@ class HelmProcessesIT {
         values.add("--set-literal=postgis.user=" + database.user());
     }
 
-    private void createMqttSecrets() throws Exception {
+    private void createSecrets() throws Exception {
         edgeKey = EdgeKeystore.make(Files.createDirectory(directory.resolve("edge-keys")));
         secrets.put("mqtt-tls", Map.of("keystore.p12", Files.readAllBytes(edgeKey.keystore())));
         secrets.put("mqtt-tls-password", Map.of("password", Files.readAllBytes(edgeKey.passwordFile())));
@@ -223,6 +223,7 @@ class HelmProcessesIT {
                 """
                         .formatted(PasswordHash.of(PASSWORD));
         secrets.put("security", Map.of("security.yaml", securityFile.getBytes(UTF_8)));
+        secrets.put("webhooks", Map.of("slack", "https://example.org/".getBytes(UTF_8)));
     }
 
     private LocalPod createPod(Chart from, String component, String address) throws IOException {

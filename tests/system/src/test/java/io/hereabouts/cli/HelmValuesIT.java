@@ -83,7 +83,7 @@ class HelmValuesIT {
         "edge, kafka security mqtt-tls mqtt-tls-password",
         "router, kafka",
         "resolver, kafka postgis",
-        "tracker, kafka postgis",
+        "tracker, kafka postgis webhooks",
         "console, kafka postgis security",
         "topics, kafka"
     })

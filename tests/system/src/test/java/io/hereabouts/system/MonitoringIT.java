@@ -51,7 +51,10 @@ class MonitoringIT {
             """;
 
     private static final String RULES =
-            "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: t, detect: enter}}";
+            """
+            collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: t, detect: enter}}
+            webhooks: {dispatch: {events: 'zones/enter/zone/none', url: 'http://127.0.0.1:9/'}}
+            """;
 
     private final ProcessHealth health = EmbeddedStack.health();
     private Cluster cluster;
