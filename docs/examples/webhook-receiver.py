@@ -1,0 +1,38 @@
+"""Receives webhooks on port 8099, and prints each event once. Usage: webhook-receiver.py [SECRET_FILE]"""
+
+import base64
+import hmac
+import sys
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+TOLERANCE_SECONDS = 300
+seen = set()  # A real receiver stores the ids together with the results of their events.
+
+
+def is_authentic(headers, body):
+    """Verifies the signature, and refuses an old request, which an attacker may have recorded."""
+    timestamp = headers.get("webhook-timestamp", "")
+    if not timestamp.isdecimal() or abs(time.time() - int(timestamp)) > TOLERANCE_SECONDS:
+        return False
+    key = base64.b64decode(Path(sys.argv[1]).read_text().split()[0].removeprefix("whsec_"))
+    signed = f"{headers['webhook-id']}.{timestamp}.".encode() + body
+    expected = b"v1," + base64.b64encode(hmac.digest(key, signed, "sha256"))
+    return any(hmac.compare_digest(each.encode(), expected) for each in headers.get("webhook-signature", "").split())
+
+
+class Receiver(BaseHTTPRequestHandler):
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        if len(sys.argv) > 1 and not is_authentic(self.headers, body):
+            self.send_error(401)
+            return
+        if self.headers["webhook-id"] not in seen:
+            print(body.decode(), flush=True)
+            seen.add(self.headers["webhook-id"])
+        self.send_response(204)
+        self.end_headers()
+
+
+ThreadingHTTPServer(("127.0.0.1", 8099), Receiver).serve_forever()
