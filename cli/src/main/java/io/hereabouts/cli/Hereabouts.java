@@ -7,6 +7,7 @@ import io.hereabouts.cli.admin.EdgesCommand;
 import io.hereabouts.cli.admin.ExplainCommand;
 import io.hereabouts.cli.admin.OverlayCommand;
 import io.hereabouts.cli.admin.PasswordCommand;
+import io.hereabouts.cli.admin.RulesCommand;
 import io.hereabouts.cli.admin.StateCommand;
 import io.hereabouts.cli.admin.TopicsCommand;
 import io.hereabouts.cli.client.PubCommand;
@@ -58,6 +59,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             SubCommand.class,
             PubCommand.class,
             StateCommand.class,
+            RulesCommand.class,
             TopicsCommand.class,
             PasswordCommand.class,
             DevicesCommand.class,

@@ -11,6 +11,7 @@ import io.hereabouts.console.live.ResolveApi;
 import io.hereabouts.console.ogc.OgcApi;
 import io.hereabouts.console.operations.OperationsApi;
 import io.hereabouts.console.operations.RoutersApi;
+import io.hereabouts.console.rules.RulesApi;
 import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.state.OverviewApi;
 import io.hereabouts.console.state.RecentEvents;
@@ -87,6 +88,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                 started.add(new OperationsApi(config, world)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);
 
+                started.add(new RulesApi(config, world)).addTo(routes);
                 StaticFiles.addTo(javalin);
             });
             started.add(server);

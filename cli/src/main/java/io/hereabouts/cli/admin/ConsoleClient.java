@@ -22,6 +22,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Option;
 /** A client of the console's HTTP API, together with the command-line options for the console's URL and the user. */
 final class ConsoleClient {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** A parser that keeps decimal numbers exactly as written, so that printed payloads do not change. */
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -61,10 +62,21 @@ final class ConsoleClient {
      */
     JsonNode send(String method, String path, String body)
             throws InputException, InvalidSettingsException, FailedException, InterruptedException {
+        return answer(exchange(method, path, body, Map.of()));
+    }
+
+    /**
+     * Sends a request with further headers, and returns the response whatever its status.
+     *
+     * @throws FailedException if the console does not answer
+     */
+    HttpResponse<String> exchange(String method, String path, String body, Map<String, String> headers)
+            throws InputException, InvalidSettingsException, FailedException, InterruptedException {
         URI console = console();
         HttpRequest.Builder request = HttpRequest.newBuilder(console.resolve(path))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .timeout(TIMEOUT);
+        headers.forEach(request::header);
         String authorization = credentials.authorization();
         if (authorization != null) {
             request.header("Authorization", authorization);
@@ -73,8 +85,7 @@ final class ConsoleClient {
             http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         }
         try {
-            HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            return answer(console, response.statusCode(), response.body());
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         } catch (ConnectException e) {
             throw new FailedException("cannot connect to the console at " + console + "; "
                     + AddressAdvice.start("the console", String.valueOf(console.getHost()))
@@ -85,13 +96,15 @@ final class ConsoleClient {
         }
     }
 
-    private static JsonNode answer(URI console, int status, String body) throws InputException, FailedException {
+    /** Returns the JSON body of a response, or throws its error as {@link #send} does. */
+    JsonNode answer(HttpResponse<String> response) throws InputException, InvalidSettingsException, FailedException {
+        int status = response.statusCode();
         JsonNode json;
         try {
-            json = JSON.readTree(body);
+            json = JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
-            throw new FailedException(
-                    console + " answers with status " + status + ", but the response is not from a Hereabouts console");
+            throw new FailedException(console() + " answers with status " + status
+                    + ", but the response is not from a Hereabouts console");
         }
         if (status / 100 == 2) {
             return json;

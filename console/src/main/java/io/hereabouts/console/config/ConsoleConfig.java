@@ -11,8 +11,10 @@ import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.world.ResolutionLimits;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +30,7 @@ import javax.net.ssl.TrustManagerFactory;
  * @param port the HTTP port; 0 selects any free port
  * @param edge the URL at which the console connects to an edge as an MQTT client. It always has a port, and the scheme
  *     {@code mqtt}, {@code mqtts}, {@code ws} or {@code wss}.
+ * @param rulesFile the file that owns the rules, so that the console must not change them
  */
 public record ConsoleConfig(
         String host,
@@ -40,6 +43,8 @@ public record ConsoleConfig(
         Optional<SecuritySettings> security,
         UserPropertyNames names,
         DescriptorLimits descriptors,
+        ResolutionLimits resolution,
+        Optional<Path> rulesFile,
         KafkaConnection kafka,
         TopicCatalogue topics,
         Duration edgeTimeout) {
@@ -73,6 +78,10 @@ public record ConsoleConfig(
                 problems.collect(() ->
                         new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""))),
                 problems.collect(() -> Settings.descriptorLimits(settings)),
+                problems.collect(() -> new ResolutionLimits(
+                        settings.neighborhood().maxEntities(),
+                        settings.neighborhood().maxTime())),
+                settings.rules().file(),
                 kafka,
                 Settings.topics(settings),
                 settings.router().edgeTimeout());

@@ -9,8 +9,10 @@ import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
@@ -48,6 +50,18 @@ public record RuleSet(
             document.refuseUnknownKeys();
             return rules;
         });
+    }
+
+    /** Returns every neighborhood that a rule selects from the world model, so that its cost can be checked. */
+    public List<RuleNeighborhood> neighborhoods() {
+        List<RuleNeighborhood> all = new ArrayList<>();
+        collections.stream()
+                .filter(rule -> !rule.isMoving())
+                .forEach(rule -> all.add(new RuleNeighborhood("collections", rule.name(), rule.descriptor())));
+        new TreeMap<>(devices.subscriptions()).forEach((name, named) -> named.descriptor()
+                .ifPresent(
+                        descriptor -> all.add(new RuleNeighborhood(RuleNeighborhood.SUBSCRIPTIONS, name, descriptor))));
+        return all;
     }
 
     private static <T> List<T> named(

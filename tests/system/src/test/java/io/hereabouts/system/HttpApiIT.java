@@ -394,12 +394,14 @@ class HttpApiIT {
                 "read-world", "GET (world|entities|tiles).*|POST resolve",
                 "write-world", "\\w+ uploads.*|(PUT|PATCH|DELETE) entities/0",
                 "read-state", "GET (state|overview|events).*|POST state",
-                "administer", "\\w+ (edges|routers|clients|subscriptions).*|POST state/forget|DELETE state/0");
+                "administer",
+                        "\\w+ (edges|routers|clients|subscriptions|rules(?!/schema)).*"
+                                + "|POST state/forget|DELETE state/0");
         ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
         List<String> withoutPermission = new ArrayList<>();
 
         for (Operation operation : operations()) {
-            if (!operation.url().equals("session")) {
+            if (!List.of("session", "rules/schema").contains(operation.url())) {
                 anonymous.expect(401, operation.method(), operation.url(), "");
             }
             String request = operation.method() + " " + operation.url();
@@ -414,7 +416,8 @@ class HttpApiIT {
             }
         }
 
-        assertThat(withoutPermission).containsOnly("session", "constraint", "live", "publish", "explain");
+        assertThat(withoutPermission)
+                .containsOnly("session", "rules/schema", "constraint", "live", "publish", "explain");
     }
 
     @Test
@@ -600,7 +603,10 @@ class HttpApiIT {
                 .readTree(reader.send("GET", "openapi.json", "").body());
         List<Operation> operations = new ArrayList<>();
         for (Map.Entry<String, JsonNode> path : document.required("paths").properties()) {
-            String url = path.getKey().substring("/api/".length()).replaceAll("\\{\\w+}", "0");
+            String url = path.getKey()
+                    .substring("/api/".length())
+                    .replace("{key}", "silence")
+                    .replaceAll("\\{\\w+}", "0");
             for (String method : List.of("GET", "PUT", "POST", "PATCH", "DELETE")) {
                 JsonNode definition = path.getValue().get(method.toLowerCase(Locale.ROOT));
                 // Without console.background-tiles, the console does not serve that path.

@@ -224,11 +224,10 @@ class TrackerIT {
     void shouldKeepTheLastGoodFileWhenABadOneIsSaved() throws Exception {
         Files.writeString(file, FILE.replace("after: 3", "after: soon"));
 
-        await().until(() -> metrics.get("hereabouts.edge.devices.reloads")
-                        .tag("outcome", "refused")
-                        .counter()
-                        .count()
-                > 0);
+        await().untilAsserted(() -> assertThat(
+                        api.expect(200, "GET", "rules/status", "").toString())
+                .contains("rules.file is refused: line 7: silence.vans.after"));
+        assertThat(api.expect(409, "PUT", "rules", "{}").toString()).contains(file + " owns the rules");
     }
 
     @Test

@@ -5,10 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The audit log: writes a line for each denied request or revoked session to the logger {@code hereabouts.audit}. An
- * instance writes at most {@value #MAX_PER_SECOND} lines in a second, so that a flood of requests cannot fill the disk.
- * The number of suppressed lines is logged too. Text from clients is quoted and shortened, and its line breaks are
- * escaped. Thread-safe.
+ * The audit log: writes a line for each denied request, revoked session and change of the rules to the logger
+ * {@code hereabouts.audit}. An instance writes at most {@value #MAX_PER_SECOND} lines in a second, so that a flood of
+ * requests cannot fill the disk. The number of suppressed lines is logged too. Text from clients is quoted and
+ * shortened, and its line breaks are escaped. Thread-safe.
  */
 public final class Audit {
 
@@ -64,6 +64,16 @@ public final class Audit {
                     discarded == 1 ? "message" : "messages",
                     cause);
         }
+    }
+
+    /** Logs that a user has stored a new version of the rules. The rate limit never suppresses this line. */
+    public void rulesChanged(String user, String address, long version, String change) {
+        LOG.warn(
+                "changed rules version={} user={} address={} change={}",
+                version,
+                quoted(user),
+                address,
+                quoted(change));
     }
 
     /** Returns whether the rate limit allows another line. If so, first logs the number of suppressed lines. */

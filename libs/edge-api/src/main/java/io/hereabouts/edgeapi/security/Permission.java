@@ -11,7 +11,10 @@ public enum Permission {
     WRITE_WORLD,
     /** Allows reading the latest state of all entities, with locations and payloads, whatever the topic ACLs say. */
     READ_STATE,
-    /** Allows inspecting edges, routers and clients, disconnecting clients, ending sessions, and deleting state. */
+    /**
+     * Allows inspecting edges, routers and clients, disconnecting clients, ending sessions, deleting state, and reading
+     * and changing the rules.
+     */
     ADMINISTER;
 
     static Permission parse(String text) {

@@ -1,0 +1,101 @@
+package io.hereabouts.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RulesTextTest {
+
+    private static final String GPS =
+            """
+            - topic: 'gps/{id}'
+              entity:   "van/{id}"
+              location:
+                lon: /lon
+                lat: |
+                  payload.lat
+            """;
+
+    private static final String VANS = "    vans:  {after: 60,\n            topic: 'fleet/#'}  # a minute\n";
+
+    private static final String DOCUMENT = "# Our rules 🚐\npublish:\n" + GPS + "# The rest:\n- {topic: '#'}\n\n"
+            + "silence:\n" + VANS + "    # Meters sleep.\n    meters:\n        after: 900\n\n# The end\n";
+
+    @Test
+    void shouldReplaceOnlyTheLinesOfTheRule() throws Exception {
+        RulesText text = RulesText.of(DOCUMENT);
+
+        assertThat(text.with("silence", "vans", rule("{\"after\": 5}")))
+                .isEqualTo(DOCUMENT.replace(VANS, "    vans: {after: 5}\n"));
+        assertThat(text.with("publish", "gps/{id}", rule("entity: bus")))
+                .isEqualTo(DOCUMENT.replace(GPS, "- {topic: 'gps/{id}', entity: bus}\n"));
+        assertThat(text.with("publish", "gps/{id}", rule("topic: renamed")))
+                .isEqualTo(DOCUMENT.replace(GPS, "- {topic: renamed}\n"));
+        assertThat(text.without("silence", "vans")).isEqualTo(DOCUMENT.replace(VANS, ""));
+        assertThat(text.without("publish", "gps/{id}")).isEqualTo(DOCUMENT.replace(GPS, ""));
+        assertThat(text.lineOf("silence", "meters")).isEqualTo(16);
+    }
+
+    @Test
+    void shouldAppendANewRuleToItsKeyAndANewKeyToTheDocument() throws Exception {
+        RulesText text = RulesText.of(DOCUMENT);
+
+        assertThat(text.with("silence", "7", rule("after: 5")))
+                .isEqualTo(DOCUMENT.replace("900\n", "900\n    '7': {after: 5}\n"));
+        assertThat(text.with("publish", "a", rule("{}"))).isEqualTo(DOCUMENT.replace("'#'}\n", "'#'}\n- {topic: a}\n"));
+        assertThat(text.with("subscriptions", "fast", rule("content-filter: payload.speed > 50")))
+                .isEqualTo(DOCUMENT + "subscriptions:\n  fast: {content-filter: payload.speed > 50}\n");
+    }
+
+    @Test
+    void shouldKeepTheCommentsWhenTheLastRuleGoesAndAnotherComes() throws Exception {
+        String empty = RulesText.of("# Ours\r\nsilence:\r\n  vans: {after: 5}").without("silence", "vans");
+
+        assertThat(empty).isEqualTo("# Ours\r\nsilence: {}\r\n");
+        assertThat(RulesText.of(empty).with("silence", "a", rule("after: 1")))
+                .isEqualTo("# Ours\r\nsilence:\r\n  a: {after: 1}\r\n");
+    }
+
+    @Test
+    void shouldGiveEachKeyOfALongRuleALine() throws Exception {
+        String entity = "e".repeat(110);
+
+        assertThat(RulesText.of("").with("publish", "a/#", rule("entity: " + entity)))
+                .isEqualTo("publish:\n  - topic: a/#\n    entity: " + entity + "\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"publish\": [{\"topic\": \"a\"}, {\"topic\": \"b\\/c\"}]}",
+                "publish:\n  -\n    topic: a\n  -\n    topic: b/c\n",
+                "  publish: [{topic: a},\n    {topic: b/c}]\n...\n"
+            })
+    void shouldEditAnyLayout(String document) throws Exception {
+        String edited =
+                RulesText.of(RulesText.of(document).without("publish", "a")).with("silence", "s", rule("{}"));
+
+        assertThat(RulesText.of(edited).json()).isEqualTo(rule("{publish: [{topic: b/c}], silence: {s: {}}}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"true", "1e3", "010", "null", "a: b", "x #y", "*z", "'\"", "two\nlines\n", " \u0001é🚐", "-"})
+    void shouldWriteEveryTextSoThatItIsReadAgain(String value) throws Exception {
+        ObjectNode rule = JsonNodeFactory.instance.objectNode().put("topic", value);
+
+        String edited = RulesText.of(DOCUMENT).with("silence", value, rule);
+
+        assertThat(edited).contains("# The end");
+        assertThat(RulesText.of(edited).json().path("silence").path(value)).isEqualTo(rule);
+    }
+
+    private static ObjectNode rule(String text) throws InvalidDocumentException {
+        return RulesText.of(text).json();
+    }
+}

@@ -1,0 +1,319 @@
+package io.hereabouts.system;
+
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.cli.Hereabouts;
+import io.hereabouts.cli.launcher.Component;
+import io.hereabouts.console.Console;
+import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.edgeapi.security.PasswordHash;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.rules.store.RulesStore;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.tracker.Tracker;
+import io.hereabouts.tracker.TrackerConfig;
+import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.memory.InMemoryWorld;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** Tests the stored rules through the command and the HTTP API, with two consoles and a security file. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init")
+class RulesIT {
+
+    private static final String SECURITY =
+            """
+            users:
+              ann: {password: '%1$s', roles: [operator]}
+              bob: {password: '%1$s', roles: [operator]}
+            roles:
+              operator: {permissions: [administer, read-state]}
+            """;
+
+    private static final String RULES =
+            """
+            # Our vans
+            publish:
+              - {topic: 'gps/{id}', entity: 'van/{id}', location: {lon: /lon, lat: /lat}}
+            collections:
+              depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50}
+            """;
+
+    private record Output(int code, String text) {}
+
+    private final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+    private Path directory;
+    private Cluster cluster;
+    private StackSettings settings;
+    private RulesStore store;
+    private URI console;
+    private ApiClient ann;
+    private ApiClient bob;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        cluster = new Cluster(directory, 1);
+        store = cluster.add(new RulesStore(cluster.kafka, cluster.topics));
+        world.apply(ChangeSet.upsert(List.of(point("depot/1"), point("stop/1"), point("stop/2"))));
+        Path security =
+                Files.writeString(directory.resolve("security.yaml"), SECURITY.formatted(PasswordHash.of("secret")));
+        settings = cluster.settings("security.file=" + security, "neighborhood.max-entities=2");
+        console = startConsole();
+        ann = client(console, "ann");
+        bob = client(startConsole(), "bob");
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    @Order(1)
+    void shouldRefuseTheSecondOfTwoEditedCopiesAndUndoAMistake() throws Exception {
+        String empty = rules("ann", "get").text();
+        Path ofAnn = Files.writeString(directory.resolve("ann.yaml"), empty + RULES);
+        Path ofBob = Files.writeString(directory.resolve("bob.yaml"), empty + "silence: {all: {after: 5}}");
+
+        assertThat(rules("ann", "apply", ofAnn)).isEqualTo(new Output(0, "stored version 1\n"));
+        Output refused = rules("bob", "apply", ofBob);
+        assertThat(refused.code()).isOne();
+        assertThat(refused.text()).contains("is based on version 0", "now at version 1, which ann has stored");
+
+        Files.writeString(ofAnn, Files.readString(ofAnn).replace("50", "60"));
+        assertThat(rules("ann", "apply", ofAnn).text()).startsWith("stored version 2");
+        assertThat(rules("bob", "apply", "--force", ofBob).text())
+                .isEqualTo("stored version 3, which replaces version 2 by ann\n");
+        assertThat(rules("ann", "versions").text()).containsPattern("3 +\\S+Z +bob\n2 +\\S+Z +ann\n");
+
+        Files.writeString(ofAnn, rules("ann", "get", "--at", 1).text());
+        assertThat(rules("ann", "apply", ofAnn).code()).isZero();
+        assertThat(store.newest().text()).isEqualTo(RULES);
+    }
+
+    @Test
+    void shouldLoseNoneOfConcurrentChangesOnTwoConsoles() throws Exception {
+        store.set(RULES, "");
+        ExecutorService threads = Executors.newCachedThreadPool();
+        cluster.add(threads::shutdownNow);
+
+        for (Future<JsonNode> answer : threads.invokeAll(IntStream.range(0, 4)
+                .<Callable<JsonNode>>mapToObj(
+                        i -> () -> (i % 2 == 0 ? ann : bob).expect(200, "PUT", "rules/silence/s" + i, "{'after': 9}"))
+                .toList())) {
+            assertThat(answer.get().path("changed").asBoolean()).isTrue();
+        }
+
+        assertThat(ann.expect(200, "GET", "rules", "").path("silence")).hasSize(4);
+        assertThat(store.newest().text()).startsWith(RULES);
+    }
+
+    @Test
+    void shouldChangeARuleOnlyIfThePreconditionHoldsAndLogTheUser() throws Exception {
+        store.set(RULES, "");
+        String path = "rules/publish/%2Fhfp%2F%2B%2F%7Bid%7D%2F%23";
+        String tag = ann.send("GET", "rules", "").headers().firstValue("ETag").orElseThrow();
+        ListAppender<ILoggingEvent> audit = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(Audit.LOGGER);
+        audit.start();
+        logger.addAppender(audit);
+        cluster.add(() -> logger.detachAppender(audit));
+
+        ann.with("If-Match", tag).expect(200, "PUT", path, "{'entity': 'bus/{id}'}");
+
+        assertThat(bob.expect(200, "GET", "rules", "").at("/publish/1/topic").asText())
+                .isEqualTo("/hfp/+/{id}/#");
+        assertThat(audit.list.toString()).contains("changed rules", "user=\"ann\"", "set publish./hfp/");
+        bob.with("If-Match", tag).expect(412, "PUT", path, "{}");
+        bob.with("If-Match", tag).expect(412, "DELETE", path, "");
+        bob.with("If-None-Match", "*").expect(412, "PUT", path, "{}");
+        bob.expect(200, "DELETE", path, "");
+        bob.expect(404, "DELETE", path, "");
+        assertThat(store.newest().text()).isEqualTo(RULES);
+    }
+
+    @Test
+    void shouldRefuseInvalidAndCostlyRulesWithTheirLines() throws Exception {
+        long version = store.set(RULES, "").number();
+        String copy = rules("ann", "get").text();
+        Path invalid = Files.writeString(directory.resolve("invalid.yaml"), copy.replace("50", "-1") + "history: {}");
+        String stops = "{geofences: {stages: [{categories: [stop]}]}}";
+        Path costly = Files.writeString(directory.resolve("costly.yaml"), copy + "  stops: " + stops);
+
+        for (Output output : List.of(rules("ann", "apply", invalid), run("rules", "check", invalid))) {
+            assertThat(output.code()).isEqualTo(2);
+            assertThat(output.text()).contains("\n  line 6: collections.depots.distance", "\n  line 7: history");
+        }
+        assertThat(run("rules", "check", costly).code()).isZero();
+        assertThat(rules("ann", "apply", costly).text()).contains("line 7: collections.stops is too costly");
+        assertThat(ann.expect(422, "PUT", "rules/collections/stops", stops).at("/problems/0/line"))
+                .hasToString("null");
+        ann.expect(400, "PUT", "rules", "");
+        ann.expect(200, "PUT", "rules?dryRun=true", "{}");
+        assertThat(ann.expect(200, "GET", "rules/versions", "")
+                        .at("/versions/0/version")
+                        .asLong())
+                .isEqualTo(version);
+    }
+
+    @Test
+    void shouldLetOnlyUpAndFieldEdgesHaveAFile() {
+        assertThatThrownBy(() -> Component.start(
+                        Component.Kind.TRACKER,
+                        cluster.settings("rules.file=../../docs/examples/tracker.yaml"),
+                        line -> {}))
+                .hasMessageContaining("hereabouts rules apply");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void shouldStartWithInvalidAndSlowRulesAndLoseNoEvent() throws Exception {
+        long valid = store.set(RULES, "").number();
+        store.set("[".repeat(100_000), "");
+        store.set(RULES + "history: {}", "");
+        Edge edge = cluster.startEdge("one");
+        MqttTestClient van = cluster.add(MqttTestClient.connected(edge.port(), "van"));
+        van.publish("gps/7", AT_LEAST_ONCE, "{\"lon\": 1, \"lat\": 1}");
+        van.publish("gps/7", AT_LEAST_ONCE, "{\"lon\": 2, \"lat\": 2}");
+
+        CountDownLatch mayResolve = new CountDownLatch(1);
+        Tracker tracker = cluster.add(Tracker.launch(
+                TrackerConfig.of(settings, cluster.kafka), resolvingAfter(mayResolve), new SimpleMeterRegistry()));
+        await().untilAsserted(() -> assertThat(status().findValuesAsText("refusal"))
+                .hasSize(2)
+                .allMatch(why -> why.contains("history: unknown key")));
+        assertThat(status().at("/processes/0/version").asLong()).isEqualTo(valid);
+        assertThat(tracker.notReady()).containsExactly("is resolving the geofences of its collections");
+        mayResolve.countDown();
+
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                        ann.expect(200, "GET", "events", "").findValuesAsText("event"))
+                .containsExactlyInAnyOrder("enter", "exit"));
+        JsonNode applied = ann.expect(200, "PUT", "rules", RULES.replace("[depot]", "[hangar]"));
+        await().untilAsserted(() -> {
+            JsonNode status = status();
+            assertThat(status.findValues("version")).containsOnly(applied.path("version"));
+            assertThat(status.at("/problems/0").toString()).contains("collections", "depots", "has no geofences yet");
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    @Order(Order.DEFAULT + 2)
+    void shouldNameAnEdgeThatDoesNotUseTheNewRules() throws Exception {
+        cluster.startStack(List.of(), "edge.id=narrow", "neighborhood.max-stages=1");
+        Path file = Files.writeString(
+                directory.resolve("two-stages.yaml"), RULES.replace("[depot]}", "[depot]}, {categories: [gate]}"));
+
+        Output output = rules("ann", "apply", file);
+
+        assertThat(output.code()).isOne();
+        assertThat(output.text())
+                .containsPattern("not in use yet: edge narrow uses .*, because version \\d+ is invalid");
+    }
+
+    /** Returns the world model, in which each resolution waits for the latch. */
+    private WorldModel resolvingAfter(CountDownLatch latch) {
+        return (WorldModel) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {WorldModel.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("resolve")) {
+                        latch.await();
+                    }
+                    try {
+                        return method.invoke(world, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    private JsonNode status() throws Exception {
+        return ann.expect(200, "GET", "rules/status", "");
+    }
+
+    private URI startConsole() throws Exception {
+        ConsoleConfig config = ConsoleConfig.of(settings, cluster.kafka, Map.of());
+        return cluster.add(Console.launch(config, world, world::apply, new SimpleMeterRegistry()))
+                .url();
+    }
+
+    private static ApiClient client(URI console, String user) throws Exception {
+        return new ApiClient(
+                console, "Authorization", HttpAuthenticator.basic(user, "secret"), "Accept", "application/json");
+    }
+
+    private Output rules(String user, Object... arguments) {
+        return run(Stream.of(
+                        Stream.of("rules"),
+                        Stream.of(arguments),
+                        Stream.of("--console=" + console, "-u", user, "-P", "secret"))
+                .flatMap(words -> words)
+                .toArray());
+    }
+
+    private static Output run(Object... arguments) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        int code = Hereabouts.commandLine()
+                .setOut(out)
+                .setErr(out)
+                .execute(Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+        return new Output(code, text.toString());
+    }
+
+    private static PhysicalEntity point(String id) {
+        return new PhysicalEntity(
+                EntityId.of(id),
+                GeometryCodec.readWkt("POINT (1 1)"),
+                new TreeSet<>(Set.of(Category.of(id.substring(0, id.indexOf('/'))))),
+                EntityProperties.NONE);
+    }
+}
