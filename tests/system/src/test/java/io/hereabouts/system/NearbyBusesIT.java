@@ -6,10 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.tracker.Tracker;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.memory.InMemoryWorld;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
@@ -84,7 +88,9 @@ class NearbyBusesIT {
 
     private void startTracker() throws Exception {
         trackerMetrics = new SimpleMeterRegistry();
-        tracker = stack.startTracker(trackerMetrics);
+        InMemoryWorld empty = cluster.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+        tracker = cluster.add(Tracker.launch(stack.wiring().tracker(), empty, trackerMetrics));
+        await().atMost(Duration.ofMinutes(2)).until(tracker::notReady, List::isEmpty);
     }
 
     @AfterEach
@@ -109,7 +115,8 @@ class NearbyBusesIT {
         publishInSteps(hour.subList(hour.size() / 2, hour.size()));
         assertEventsAsExpected();
 
-        // A bus whose fix becomes too old while its neighbor sleeps.
+        // The fix of a bus becomes too old while its neighbor sleeps. Timers need the heartbeats of a served edge.
+        stack.serve(cluster.add(OpsEndpoint.open(Settings.opsAddress(cluster.settings()), EmbeddedStack.health())));
         String old = Timestamps.format(System.currentTimeMillis() - MAX_AGE.toMillis() + 20_000);
         double updates = updates();
         gateway.publish("buses/a", AT_LEAST_ONCE, "", "entity", "bus/a", "location", "geo:1,1", "event-time", old);
