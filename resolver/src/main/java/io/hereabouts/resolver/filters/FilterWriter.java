@@ -31,7 +31,7 @@ import org.apache.kafka.common.KafkaException;
 /**
  * The writer that carries out {@link Decision}s. It sends their records to the Kafka topic {@code filters} in order,
  * through one idempotent producer. It sends the replies and status updates of a decision when Kafka has acknowledged
- * all records of that decision.
+ * all records of that decision and of all earlier decisions.
  *
  * <p>Thread-safe. Decisions reach Kafka in the order of the calls, so callers must order decisions that depend on each
  * other.
@@ -41,6 +41,12 @@ public final class FilterWriter implements AutoCloseable {
     private final TopicCatalogue topics;
     private final ReplyWriter replies;
     private final KafkaProducer<byte[], byte[]> producer;
+
+    /**
+     * Keeps replies and status updates in the order of the decisions. Otherwise a decision without writes would
+     * overtake an earlier one, and an edge would keep the older area of a moving reference.
+     */
+    private final InOrder answers = new InOrder();
 
     public FilterWriter(KafkaConnection kafka, TopicCatalogue topics, FilterMetrics metrics) {
         this.topics = topics;
@@ -65,12 +71,21 @@ public final class FilterWriter implements AutoCloseable {
      * @param failed called if a write fails; the decision's records of {@code interests} then stay unfinished
      */
     void perform(Decision decision, OffsetTracker tracker, Consumer<Exception> failed) {
-        sendAll(
-                decision.writes().size(),
-                index -> FilterRecords.toRecord(
-                        topics.filters(), decision.writes().get(index)),
-                offsets -> complete(decision, offsets, tracker),
-                failed);
+        InOrder.Turn turn = answers.next();
+        try {
+            sendAll(
+                    decision.writes().size(),
+                    index -> FilterRecords.toRecord(
+                            topics.filters(), decision.writes().get(index)),
+                    offsets -> turn.run(() -> complete(decision, offsets, tracker)),
+                    failure -> {
+                        turn.skip();
+                        failed.accept(failure);
+                    });
+        } catch (RuntimeException | Error e) {
+            turn.skip();
+            throw e;
+        }
     }
 
     /**
