@@ -108,13 +108,13 @@ final class LocalRouter implements Interests.Requests {
     @Override
     public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
         boolean moving = NeighborhoodDescriptor.isMoving(descriptor);
-        if (moving || Geofence.OfEntity.ofCanonical(descriptor).isPresent()) {
+        if (moving || Geofence.Resolved.ofCanonical(descriptor).isPresent()) {
             loop.execute(() -> answer(
                     requestId,
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                     moving
                             ? "neighborhood: a field edge has no world model for a moving stage"
-                            : "geofence: a field edge has no world model for ENTITY"));
+                            : "geofence: a field edge has no world model for ENTITY, or for AROUND with an entity"));
             return;
         }
         Request request = new Request(interest);

@@ -5,9 +5,11 @@ import io.hereabouts.resolver.filters.FilterMetrics;
 import io.hereabouts.runtime.kafka.PerGeneration;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
+import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.feed.EntitiesFeed;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /**
  * The service that turns the interests of edges into spatial filters for routers, and replies to each request of an
@@ -27,10 +30,15 @@ import java.util.concurrent.ExecutionException;
  */
 public final class Resolver implements AutoCloseable, HealthCheck {
 
-    private final PerGeneration<ResolverLoop> loops;
+    /** How long the first resolutions that need a position wait until the Kafka topic {@code state} has been read. */
+    private static final Duration POSITIONS_TIMEOUT = Duration.ofSeconds(5);
 
-    private Resolver(PerGeneration<ResolverLoop> loops) {
+    private final PerGeneration<ResolverLoop> loops;
+    private final Positions positions;
+
+    private Resolver(PerGeneration<ResolverLoop> loops, Positions positions) {
         this.loops = loops;
+        this.positions = positions;
     }
 
     /**
@@ -59,23 +67,33 @@ public final class Resolver implements AutoCloseable, HealthCheck {
             throws InterruptedException {
         FilterMetrics metrics = new FilterMetrics(meters);
         EdgeExpiry.registerCounters(meters);
-        return new Resolver(PerGeneration.start(
-                "hereabouts-resolver", config.kafka(), config.topics(), new PerGeneration.Parts<>() {
-                    @Override
-                    public ResolverLoop start(Generation generation, boolean isCurrent) throws InterruptedException {
-                        return Resolver.start(config.at(generation), world, feed, meters, metrics);
-                    }
+        Positions positions = Positions.following(
+                config.kafka(), config.topics(), "hereabouts-resolver-positions", config.positionMaxAge(), meters);
+        RecentPositions recent = new RecentPositions(positions, POSITIONS_TIMEOUT);
+        var parts = new PerGeneration.Parts<ResolverLoop>() {
+            @Override
+            public ResolverLoop start(Generation generation, boolean isCurrent) throws InterruptedException {
+                return Resolver.start(config.at(generation), world, recent, feed, meters, metrics);
+            }
 
-                    @Override
-                    public void becomeCurrent(ResolverLoop loop) {
-                        loop.becomeCurrent();
-                    }
-                }));
+            @Override
+            public void becomeCurrent(ResolverLoop loop) {
+                loop.becomeCurrent();
+            }
+        };
+        try {
+            return new Resolver(
+                    PerGeneration.start("hereabouts-resolver", config.kafka(), config.topics(), parts), positions);
+        } catch (InterruptedException | RuntimeException e) {
+            positions.close();
+            throw e;
+        }
     }
 
     private static ResolverLoop start(
             ResolverConfig config,
             WorldModel world,
+            RecentPositions positions,
             Optional<EntitiesFeed> feed,
             MeterRegistry meters,
             FilterMetrics metrics)
@@ -103,7 +121,7 @@ public final class Resolver implements AutoCloseable, HealthCheck {
             throw new IllegalStateException(String.join("; ", problems)
                     + "; see 'hereabouts topics check', create with 'hereabouts topics init'");
         }
-        ResolverLoop loop = new ResolverLoop(config, world, feed, meters, metrics, interestPartitions);
+        ResolverLoop loop = new ResolverLoop(config, world, positions, feed, meters, metrics, interestPartitions);
         loop.start();
         return loop;
     }
@@ -122,7 +140,7 @@ public final class Resolver implements AutoCloseable, HealthCheck {
 
     @Override
     public Optional<String> dead() {
-        return loops.dead();
+        return loops.dead().or(positions::dead);
     }
 
     /**
@@ -131,12 +149,14 @@ public final class Resolver implements AutoCloseable, HealthCheck {
      */
     @Override
     public List<String> notReady() {
-        return loops.notReady();
+        return Stream.concat(loops.notReady().stream(), positions.notReady().stream())
+                .toList();
     }
 
     /** Flushes the pending writes, commits the offsets and leaves the consumer group. */
     @Override
     public void close() {
         loops.close();
+        positions.close();
     }
 }

@@ -20,6 +20,7 @@ import java.util.List;
  * @param edgeExpiry the time without a heartbeat of an edge after which the edge's state is removed, at least 1 s
  * @param stuckAfter the CPU time that a thread may use without progress before the liveness check fails; should exceed
  *     the time limit of a resolution
+ * @param positionMaxAge how long the last fix of a moving entity counts as its position
  */
 public record ResolverConfig(
         KafkaConnection kafka,
@@ -30,7 +31,8 @@ public record ResolverConfig(
         Duration sessionTimeout,
         int maxPending,
         Duration edgeExpiry,
-        Duration stuckAfter) {
+        Duration stuckAfter,
+        Duration positionMaxAge) {
 
     private static final Duration SHORTEST_EXPIRY = Duration.ofSeconds(1);
 
@@ -68,7 +70,7 @@ public record ResolverConfig(
     /**
      * Returns the default settings: the group {@code <prefix>resolver}, 2 threads, a linger time of 1 min, a session
      * timeout of 10 s, at most 10,000 unfinished requests, and an edge expiry of 1 h. A thread counts as stuck after 1
-     * min.
+     * min, and a position is recent for 5 min.
      */
     public static ResolverConfig withDefaults(KafkaConnection kafka, TopicCatalogue topics) {
         return new ResolverConfig(
@@ -80,7 +82,8 @@ public record ResolverConfig(
                 Duration.ofSeconds(10),
                 10_000,
                 Duration.ofHours(1),
-                Duration.ofMinutes(1));
+                Duration.ofMinutes(1),
+                Duration.ofMinutes(5));
     }
 
     /** Returns a copy of these settings that uses the Kafka topics of the given generation. */
@@ -94,7 +97,8 @@ public record ResolverConfig(
                 sessionTimeout,
                 maxPending,
                 edgeExpiry,
-                stuckAfter);
+                stuckAfter,
+                positionMaxAge);
     }
 
     /** Returns the name of the consumer group. Each generation of the Kafka topics has its own group. */
@@ -104,27 +108,77 @@ public record ResolverConfig(
 
     public ResolverConfig withThreads(int newThreads) {
         return new ResolverConfig(
-                kafka, topics, groupId, newThreads, linger, sessionTimeout, maxPending, edgeExpiry, stuckAfter);
+                kafka,
+                topics,
+                groupId,
+                newThreads,
+                linger,
+                sessionTimeout,
+                maxPending,
+                edgeExpiry,
+                stuckAfter,
+                positionMaxAge);
     }
 
     public ResolverConfig withLinger(Duration newLinger) {
         return new ResolverConfig(
-                kafka, topics, groupId, threads, newLinger, sessionTimeout, maxPending, edgeExpiry, stuckAfter);
+                kafka,
+                topics,
+                groupId,
+                threads,
+                newLinger,
+                sessionTimeout,
+                maxPending,
+                edgeExpiry,
+                stuckAfter,
+                positionMaxAge);
     }
 
     public ResolverConfig withSessionTimeout(Duration newTimeout) {
         return new ResolverConfig(
-                kafka, topics, groupId, threads, linger, newTimeout, maxPending, edgeExpiry, stuckAfter);
+                kafka,
+                topics,
+                groupId,
+                threads,
+                linger,
+                newTimeout,
+                maxPending,
+                edgeExpiry,
+                stuckAfter,
+                positionMaxAge);
     }
 
     public ResolverConfig withEdgeExpiry(Duration newExpiry) {
         return new ResolverConfig(
-                kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, newExpiry, stuckAfter);
+                kafka,
+                topics,
+                groupId,
+                threads,
+                linger,
+                sessionTimeout,
+                maxPending,
+                newExpiry,
+                stuckAfter,
+                positionMaxAge);
     }
 
     /** Returns a copy with a different limit on the CPU time that a thread may use without progress. */
     public ResolverConfig withStuckAfter(Duration cpuTime) {
         return new ResolverConfig(
-                kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, edgeExpiry, cpuTime);
+                kafka,
+                topics,
+                groupId,
+                threads,
+                linger,
+                sessionTimeout,
+                maxPending,
+                edgeExpiry,
+                cpuTime,
+                positionMaxAge);
+    }
+
+    public ResolverConfig withPositionMaxAge(Duration maxAge) {
+        return new ResolverConfig(
+                kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, edgeExpiry, stuckAfter, maxAge);
     }
 }

@@ -12,6 +12,7 @@ import io.hereabouts.resolver.ownership.PartitionAssignment;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.kafka.PerGeneration;
 import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.feed.EntitiesFeed;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -111,6 +112,7 @@ final class ResolverLoop implements PerGeneration.Part {
     ResolverLoop(
             ResolverConfig config,
             WorldModel world,
+            RecentPositions positions,
             Optional<EntitiesFeed> feed,
             MeterRegistry meters,
             FilterMetrics metrics,
@@ -121,8 +123,8 @@ final class ResolverLoop implements PerGeneration.Part {
         this.interestPartitions = interestPartitions;
         this.watchdog = new ThreadWatchdog(config.stuckAfter());
         this.writer = new FilterWriter(config.kafka(), config.topics(), metrics);
-        this.resolutions =
-                new ResolutionExecutor(world, config.topics().partitions(), config.threads(), metrics, watchdog);
+        this.resolutions = new ResolutionExecutor(
+                world, positions, config.topics().partitions(), config.threads(), metrics, watchdog);
         this.restorer = new StateRestorer(
                 config.kafka(), config.topics(), config.linger(), writer, resolutions, metrics, watchdog);
         this.consumer = new KafkaConsumer<>(consumerSettings(config));

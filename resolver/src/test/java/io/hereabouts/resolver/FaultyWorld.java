@@ -7,6 +7,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.MissingEntities;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.UnknownCategory;
 import io.hereabouts.world.UnknownReferences;
@@ -55,7 +56,7 @@ final class FaultyWorld implements WorldModel {
     }
 
     @Override
-    public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown)
+    public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown, PositionSource positions)
             throws UnresolvableException, WorldUnavailableException {
         resolutions.incrementAndGet();
         while (spinning) {
@@ -76,7 +77,7 @@ final class FaultyWorld implements WorldModel {
                 throw new WorldUnavailableException("interrupted", e);
             }
         }
-        return world.resolve(descriptor, unknown);
+        return world.resolve(descriptor, unknown, positions);
     }
 
     @Override

@@ -25,7 +25,8 @@ class ResolverConfigTest {
                         Duration.ofSeconds(10),
                         10_000,
                         Duration.ofHours(1),
-                        Duration.ofMinutes(1)));
+                        Duration.ofMinutes(1),
+                        Duration.ofMinutes(5)));
     }
 
     @Test
@@ -39,7 +40,8 @@ class ResolverConfigTest {
                         Duration.ofMillis(999),
                         0,
                         Duration.ofMillis(999),
-                        Duration.ofMinutes(1)))
+                        Duration.ofMinutes(1),
+                        Duration.ofMinutes(5)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(
                         "resolver.group is blank",

@@ -12,12 +12,15 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.resolver.filters.FilterMetrics;
+import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +77,13 @@ class StateRestoreIT extends ResolverFixture {
         ResolverConfig other = ResolverConfig.withDefaults(kafka, topics.at(Generation.first(PARTITIONS - 1)));
         edge.join(ZONE, "air/#");
         ResolverLoop loop = new ResolverLoop(
-                other, world, Optional.empty(), meters, new FilterMetrics(meters), TestEdge.INTEREST_PARTITIONS);
+                other,
+                world,
+                new RecentPositions(new Positions(Duration.ofMinutes(5), Clock.systemUTC()), Duration.ZERO),
+                Optional.empty(),
+                meters,
+                new FilterMetrics(meters),
+                TestEdge.INTEREST_PARTITIONS);
         loop.start();
 
         assertThat(loop.awaitReady(Duration.ofSeconds(3))).isFalse();

@@ -3,6 +3,7 @@ package io.hereabouts.cli.admin;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.common.LazyPositions;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
@@ -104,10 +105,12 @@ public final class ExplainCommand implements Callable<Integer> {
         Connections.kafka(settings);
         Explanation.Stack stack = new Explanation.Stack(
                 wiring.kafka(), wiring.topics(), settings.router().edgeTimeout());
-        try (LazyWorld world = new LazyWorld(settings, wiring)) {
+        try (LazyWorld world = new LazyWorld(settings, wiring);
+                LazyPositions positions = new LazyPositions(wiring)) {
             // The answer hides nothing, because a user who can read the Kafka topics can already see all data. The
             // edges still check the user's permissions.
-            Answer answer = new Explainer(stack, world, Settings.descriptorLimits(settings), Clock.systemUTC())
+            Answer answer = new Explainer(
+                            stack, world, positions, Settings.descriptorLimits(settings), Clock.systemUTC())
                     .explain(question, new Explainer.Asker(edges, Optional.empty(), Disclosure.ALL));
             return findings.report(answer, lines(answer), answer.verdict().reachesClient());
         } catch (HttpStatusException e) {

@@ -71,8 +71,8 @@ public final class StateCommand implements Callable<Integer> {
             names = "--within",
             paramLabel = "FENCE",
             description = "only entities in this geofence: WKT, GeoJSON, 'CIRCLE (lon lat, meters)', 'ENTITY (id)',"
-                    + " 'ENVELOPE (west, east, north, south)', 'AROUND (meters)' together with --near, or the name"
-                    + " of a file that contains a geofence")
+                    + " 'ENVELOPE (west, east, north, south)', 'AROUND (id, meters)', 'AROUND (meters)' together"
+                    + " with --near, or the name of a file that contains a geofence")
     private @Nullable String within;
 
     @Option(

@@ -30,7 +30,8 @@ final class PlaceOptions {
             paramLabel = "FENCE",
             description = "area in which the subscribers (pub) or the publishers (sub, sink) must be: WKT, GeoJSON,"
                     + " 'CIRCLE (lon lat, meters)', 'AROUND (meters)', 'ENVELOPE (west, east, north, south)', or the"
-                    + " name of a file that contains a geofence; sub and sink also accept 'ENTITY (id)'")
+                    + " name of a file that contains a geofence; sub and sink also accept 'ENTITY (id)' and"
+                    + " 'AROUND (id, meters)'")
     private @Nullable String geofence;
 
     Optional<String> location() throws InputException {

@@ -60,6 +60,7 @@ public record Wiring(
                 .withThreads(settings.resolver().threads())
                 .withLinger(settings.neighborhood().linger())
                 .withStuckAfter(settings.neighborhood().maxTime().plusSeconds(30))
+                .withPositionMaxAge(Settings.positionMaxAge(settings))
                 .withEdgeExpiry(settings.edge().expiry()));
         ResolutionLimits resolution = problems.collect(() -> new ResolutionLimits(
                 settings.neighborhood().maxEntities(), settings.neighborhood().maxTime()));

@@ -3,6 +3,7 @@ package io.hereabouts.cli.world;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
+import io.hereabouts.cli.common.LazyPositions;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.launcher.Wiring;
@@ -18,6 +19,7 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.world.CategoryWarning;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.StageFilterHint;
+import io.hereabouts.world.UnknownReferences;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.exporting.GeoJsonExport;
@@ -71,9 +73,13 @@ public final class ResolveCommand implements Callable<Integer> {
         StackSettings settings = options.load();
         NeighborhoodDescriptor descriptor = descriptor(settings);
         Wiring wiring = Wiring.of(settings);
-        try (WorldSource world = Connections.world(settings, wiring)) {
-            Resolution resolution = world.world().resolve(descriptor);
+        try (WorldSource world = Connections.world(settings, wiring);
+                LazyPositions positions = new LazyPositions(wiring)) {
+            Resolution resolution = world.world().resolve(descriptor, UnknownReferences.REFUSE, positions);
             print(descriptor, resolution, world.world());
+            resolution
+                    .positionWarning()
+                    .ifPresent(text -> spec.commandLine().getErr().println("warning: " + text));
             String warning = CategoryWarning.line(CategoryWarning.in(descriptor, resolution, world.world()));
             if (!warning.isEmpty()) {
                 spec.commandLine().getErr().println("warning: " + warning);

@@ -47,7 +47,8 @@ public record ConsoleConfig(
         Optional<Path> rulesFile,
         KafkaConnection kafka,
         TopicCatalogue topics,
-        Duration edgeTimeout) {
+        Duration edgeTimeout,
+        Duration positionMaxAge) {
 
     private static final int MAX_PORT = 65_535;
 
@@ -84,7 +85,8 @@ public record ConsoleConfig(
                 settings.rules().file(),
                 kafka,
                 Settings.topics(settings),
-                settings.router().edgeTimeout());
+                settings.router().edgeTimeout(),
+                problems.collect(() -> Settings.positionMaxAge(settings)));
         problems.throwIfAny();
         return config;
     }

@@ -9,6 +9,7 @@ import io.hereabouts.edgeapi.admin.Step;
 import io.hereabouts.edgeapi.admin.Step.Check;
 import io.hereabouts.edgeapi.admin.Step.Result;
 import io.hereabouts.edgeapi.admin.SubscriptionChecks;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
@@ -16,6 +17,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import java.time.Clock;
@@ -53,12 +55,15 @@ public final class Explainer {
 
     private final Explanation.Stack stack;
     private final World world;
+    private final PositionSource positions;
     private final DescriptorLimits limits;
     private final Clock clock;
 
-    public Explainer(Explanation.Stack stack, World world, DescriptorLimits limits, Clock clock) {
+    public Explainer(
+            Explanation.Stack stack, World world, PositionSource positions, DescriptorLimits limits, Clock clock) {
         this.stack = stack;
         this.world = world;
+        this.positions = positions;
         this.limits = limits;
         this.clock = clock;
     }
@@ -90,6 +95,7 @@ public final class Explainer {
                 Explanation.of(stack, question.client(), entity, topic, clock, asker.disclosure());
         WorldReasons reasons = new WorldReasons(
                 world,
+                positions,
                 new DescriptorParser(limits),
                 clock,
                 entity,
@@ -98,12 +104,11 @@ public final class Explainer {
         List<SubscriptionChecks> paths = new ArrayList<>();
         for (Map.Entry<Subscription, SubscriptionChecks> route : withEdgeChecks(routes, report, question)) {
             List<Step> steps = new ArrayList<>();
+            Constraint constraint = route.getKey().constraint();
+            boolean isDisclosed =
+                    asker.disclosure().missing(constraint.followsReferences()).isEmpty();
             for (Step step : route.getValue().steps()) {
-                steps.add(
-                        asker.disclosure().world()
-                                ? reasons.refine(
-                                        step, route.getKey().constraint().descriptor())
-                                : step);
+                steps.add(isDisclosed ? reasons.refine(step, constraint.resolvedDescriptor()) : step);
             }
             paths.add(new SubscriptionChecks(route.getValue().subscription(), steps));
         }

@@ -178,6 +178,8 @@ public final class Explanation {
         for (Subscription subscription : subscriptions) {
             List<Step> steps = new ArrayList<>();
             Interest interest = subscription.interest(edge);
+            Optional<Permission> missing =
+                    disclosure.missing(subscription.constraint().followsReferences());
             Optional<Step> matches = matches(interest.topicFilter());
             matches.ifPresent(steps::add);
             if (matches.isEmpty() || matches.get().result() == Result.PASSED) {
@@ -191,10 +193,10 @@ public final class Explanation {
                             Check.NEIGHBORHOOD,
                             false,
                             "the message has no entity, but the subscription selects entities by a neighborhood"));
-                } else if (interest.neighborhood().hasMembers() && !disclosure.world()) {
+                } else if (interest.neighborhood().hasMembers() && missing.isPresent()) {
                     // The checks of the spatial filter are withheld too, because they would show in which partitions
                     // the neighborhood has members.
-                    steps.add(Step.withheld(Check.NEIGHBORHOOD, "the neighborhood", Permission.READ_WORLD));
+                    steps.add(Step.withheld(Check.NEIGHBORHOOD, "the neighborhood", missing.get()));
                 } else if (!interest.isDirect()) {
                     steps.addAll(filterSteps(interest, subscription.baseShareName(), applicable, router, edges));
                 }

@@ -8,6 +8,8 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.descriptor.MovingReferences;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.explaining.Finding;
@@ -35,6 +37,7 @@ final class WorldReasons {
     private record Key(String descriptor, Step step) {}
 
     private final Explainer.World world;
+    private final PositionSource positions;
     private final DescriptorParser parser;
     private final Clock clock;
     private final @Nullable EntityId entity;
@@ -44,11 +47,13 @@ final class WorldReasons {
 
     WorldReasons(
             Explainer.World world,
+            PositionSource positions,
             DescriptorParser parser,
             Clock clock,
             @Nullable EntityId entity,
             @Nullable Location location) {
         this.world = world;
+        this.positions = positions;
         this.parser = parser;
         this.clock = clock;
         this.entity = entity;
@@ -58,6 +63,8 @@ final class WorldReasons {
     /**
      * Returns the step with the reason from the world model as its text. Returns the step unchanged if it does not
      * depend on the world model, or if the time limit has passed.
+     *
+     * @param descriptor the canonical descriptor, marked if the subscription follows its moving references
      */
     Step refine(Step step, String descriptor) throws InterruptedException {
         boolean concernsWorld = step.check() == Check.NEIGHBORHOOD
@@ -77,7 +84,10 @@ final class WorldReasons {
         Finding finding;
         deadline = Objects.requireNonNullElseGet(deadline, () -> clock.instant().plus(TIME_LIMIT));
         try {
-            Membership membership = new Membership(world.open(), parser.parse(descriptor));
+            Membership membership = new Membership(
+                    world.open(),
+                    parser.parse(MovingReferences.unmark(descriptor)),
+                    MovingReferences.isMarked(descriptor) ? positions : PositionSource.NONE);
             finding = step.check() == Check.NEIGHBORHOOD
                     ? membership.ofEntity(Objects.requireNonNull(entity))
                     : membership.ofLocation(

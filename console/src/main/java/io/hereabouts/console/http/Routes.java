@@ -58,7 +58,13 @@ public final class Routes {
         routes.exception(HttpStatusException.class, (e, http) -> refuse(http, e.status(), e.getMessage(), null));
         routes.exception(HttpResponseException.class, (e, http) -> refuse(http, e.getStatus(), e.getMessage(), null));
         routes.exception(InvalidDescriptorException.class, (e, http) -> refuse(http, 400, e.getMessage(), e.path()));
-        routes.exception(UnresolvableException.class, (e, http) -> refuse(http, 422, e.getMessage(), e.path()));
+        routes.exception(
+                UnresolvableException.class,
+                (e, http) -> refuse(
+                        http,
+                        e.reason() == UnresolvableException.Reason.UNAVAILABLE ? 503 : 422,
+                        e.getMessage(),
+                        e.path()));
         routes.exception(TooLargeException.class, (e, http) -> refuse(http, 422, e.getMessage(), null));
         routes.exception(WorldUnavailableException.class, (e, http) -> refuse(http, 503, e.getMessage(), null));
         routes.exception(KafkaException.class, (e, http) -> refuse(http, 503, "Kafka: " + e.getMessage(), null));

@@ -85,7 +85,10 @@ public final class LiveApi {
             LiveStatus status = new LiveStatus();
             connection.listen(status.interceptStatuses(publish -> buffer.add(publish, Instant.now()), subscribe));
             Optional<String> reason = connection.subscribe(subscribe);
-            if (asked.properties() != null && asked.properties().containsKey("neighborhood")) {
+            // A geofence has a status if it follows an entity.
+            if (asked.properties() != null
+                    && (asked.properties().containsKey("neighborhood")
+                            || asked.properties().containsKey("geofence"))) {
                 connection.subscribe(LiveStatus.SUBSCRIBE);
             }
             new LiveStream(request, logins, world).run(connection, reason.orElse(null), buffer, status);

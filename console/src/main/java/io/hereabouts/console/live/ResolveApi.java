@@ -10,6 +10,7 @@ import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
@@ -26,6 +27,7 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.world.CategoryWarning;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.StageFilterHint;
 import io.hereabouts.world.UnresolvableException;
@@ -39,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.sf.geographiclib.Geodesic;
@@ -75,6 +78,7 @@ public final class ResolveApi {
     private record Checked(@Nullable Geometry area, boolean checkedAgainstWorld) {}
 
     private final WorldModel world;
+    private final PositionSource positions;
     private final IndexedWorld indexed;
     private final DescriptorLimits limits;
     private final FilterBuilder filters;
@@ -85,8 +89,10 @@ public final class ResolveApi {
     /** Limits concurrent checks of subscriptions, so that CPU time remains for an edge in the same process. */
     private final Shares checks = new Shares("checks of subscriptions", CHECKS, TIMEOUT);
 
-    public ResolveApi(WorldModel world, IndexedWorld indexed, DescriptorLimits limits, int partitions) {
+    public ResolveApi(
+            WorldModel world, PositionSource positions, IndexedWorld indexed, DescriptorLimits limits, int partitions) {
         this.world = world;
+        this.positions = positions;
         this.indexed = indexed;
         this.limits = limits;
         this.filters = new FilterBuilder(world, partitions);
@@ -107,7 +113,10 @@ public final class ResolveApi {
             throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
         NeighborhoodDescriptor descriptor =
                 new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
-        return describe(descriptor, filters.check(descriptor));
+        return describe(descriptor, filters.check(descriptor, entity -> {
+            request.caller().require(Permission.READ_STATE);
+            return positions.of(entity);
+        }));
     }
 
     private Resolved describe(NeighborhoodDescriptor descriptor, Resolution resolution)
@@ -117,7 +126,7 @@ public final class ResolveApi {
         int bytes = FEATURE_BYTES / 2 / descriptor.stages().size();
         for (int i = 0; i < descriptor.stages().size(); i++) {
             Stage stage = descriptor.stages().get(i);
-            List<Feature> references = new ArrayList<>(features(index, stage.named(), bytes));
+            List<Feature> references = new ArrayList<>(features(index, stage.named(), resolution, bytes));
             for (Reference reference : stage.references()) {
                 if (reference instanceof Reference.ToGeometry inline) {
                     references.add(Feature.of(GeometryCodec.readWkt(inline.wkt())));
@@ -129,23 +138,35 @@ public final class ResolveApi {
                     descriptor.select().contains(i),
                     stage.moving(),
                     references,
-                    features(index, ids, bytes)));
+                    features(index, ids, resolution, bytes)));
         }
-        List<String> warnings = Stream.concat(
+        List<String> warnings = Stream.of(
+                        resolution.positionWarning().stream(),
                         CategoryWarning.in(descriptor, resolution, world).stream()
                                 .map(CategoryWarning::text),
                         StageFilterHint.of(descriptor, resolution, world).stream())
+                .flatMap(Function.identity())
                 .toList();
         return new Resolved(resolution.worldVersion(), resolution.selected().size(), warnings, stages);
     }
 
-    private static List<Feature> features(WorldIndex index, List<EntityId> ids, int bytes) {
+    private static List<Feature> features(WorldIndex index, List<EntityId> ids, Resolution resolution, int bytes) {
         return new AnswerBudget(Request.JSON, bytes)
                 .take(ids.stream()
                         .limit(MAX_FEATURES)
                         .map(index::entity)
                         .filter(Optional::isPresent)
-                        .map(entity -> Feature.of(entity.orElseThrow().with(EntityProperties.NONE))));
+                        .map(entity -> Feature.of(placed(entity.orElseThrow(), resolution))));
+    }
+
+    /** Returns the entity without its properties, and at its position if it is a moving reference. */
+    private static PhysicalEntity placed(PhysicalEntity entity, Resolution resolution) {
+        Geometry place = resolution
+                .positions()
+                .getOrDefault(entity.id(), Optional.empty())
+                .map(Location::point)
+                .orElse(entity.geometry());
+        return new PhysicalEntity(entity.id(), place, entity.categories(), EntityProperties.NONE);
     }
 
     /**
@@ -164,7 +185,12 @@ public final class ResolveApi {
             fence = filters.check(of).orElseThrow(() -> new HttpStatusException(422, of.refusal()));
         }
         if (readsWorld && valid.descriptor().isPresent()) {
-            filters.check(valid.descriptor().get());
+            // Moving references are accepted without their positions, because the edge decides who may follow them.
+            filters.check(valid.descriptor().get(), entity -> Optional.empty());
+        }
+        if (readsWorld && fence instanceof Geofence.AroundEntity around) {
+            PositionSource visible = request.caller().may(Permission.READ_STATE) ? positions : PositionSource.NONE;
+            fence = filters.check(around, visible).map(around::at).orElse(null);
         }
         return new Checked(area(fence, location), readsWorld);
     }

@@ -20,6 +20,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.WorldModel;
 import java.time.Clock;
 import java.time.Duration;
@@ -52,10 +53,11 @@ public final class OperationsApi implements AutoCloseable {
 
     private volatile List<EdgeClient> edges = List.of();
 
-    public OperationsApi(ConsoleConfig config, WorldModel world) {
+    public OperationsApi(ConsoleConfig config, WorldModel world, PositionSource positions) {
         this.explainer = new Explainer(
                 new Explanation.Stack(config.kafka(), config.topics(), config.edgeTimeout()),
                 () -> world,
+                positions,
                 config.descriptors(),
                 Clock.systemUTC());
         EdgesLog log = new EdgesLog(config.kafka(), "hereabouts-console-edges", config.topics());

@@ -17,7 +17,9 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.world.CategoryWarning;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
+import io.hereabouts.world.UnknownReferences;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
@@ -31,6 +33,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
 
 /**
  * Parses the parameters of one request to {@code /api/state}, and looks up the entities and neighborhoods that they
@@ -47,14 +50,18 @@ public final class QueryParser {
     private final Map<String, String> parameters;
     private final Caller caller;
     private final WorldModel world;
+    private final PositionSource positions;
     private final List<CategoryWarning> categoryWarnings = new ArrayList<>();
+    private final List<String> positionWarnings = new ArrayList<>();
 
     /**
      * Creates a parser for one request.
      *
      * @param parameters the decoded query parameters, by the names that the OpenAPI document declares
+     * @param caller must have the permission {@code read-state}
      */
-    public QueryParser(Map<String, String> parameters, Caller caller, WorldModel world) {
+    public QueryParser(Map<String, String> parameters, Caller caller, WorldModel world, PositionSource positions) {
+        this.positions = positions;
         this.parameters = parameters;
         this.caller = caller;
         this.world = world;
@@ -83,13 +90,16 @@ public final class QueryParser {
         List<SearchArea> areas = new ArrayList<>();
         read("bbox", QueryParser::boundingBox).map(SearchArea::of).ifPresent(areas::add);
         Optional<Geofence> within = read("within", GeofenceCodec::readSent);
-        if (within.isPresent()) {
+        if (within.orElse(null) instanceof Geofence.AroundEntity around) {
+            areas.add(SearchArea.of(around, placeOf(around)));
+        } else if (within.isPresent()) {
             areas.add(SearchArea.of(area(within.get(), origin)));
         }
 
         List<EntityId> members = null;
         if (descriptor != null) {
-            Resolution resolution = world.resolve(descriptor);
+            Resolution resolution = world.resolve(descriptor, UnknownReferences.REFUSE, positions);
+            resolution.positionWarning().ifPresent(positionWarnings::add);
             members = descriptor.takesAnyEntity() ? null : resolution.selected();
             descriptor.movingStage().ifPresent(stage -> areas.add(SearchArea.of(stage, resolution.movingReferences())));
             categoryWarnings.addAll(CategoryWarning.in(descriptor, resolution, world));
@@ -112,6 +122,7 @@ public final class QueryParser {
                     .forEach(unknown -> warnings.add(unknown.warning()));
         }
         List<String> lines = new ArrayList<>(warnings.isEmpty() ? List.of() : List.of(CategoryWarning.line(warnings)));
+        lines.addAll(positionWarnings);
         EntityId inside = query.selection().inside();
         if (inside != null
                 && page.matches().isEmpty()
@@ -134,6 +145,25 @@ public final class QueryParser {
         return new Selection.Filter(filter, caller.may(Permission.READ_WORLD));
     }
 
+    /**
+     * Returns the geometry or else the position of the entity of a geofence, and records a warning if it has neither.
+     * Without the permission {@code read-world}, only the position counts, so that the answer reveals no geometry.
+     */
+    private Optional<Geometry> placeOf(Geofence.AroundEntity around)
+            throws UnresolvableException, WorldUnavailableException {
+        boolean readsWorld = caller.may(Permission.READ_WORLD);
+        Optional<PhysicalEntity> entity = readsWorld ? world.entity(around.entity()) : Optional.empty();
+        if (entity.filter(PhysicalEntity::hasGeometry).isPresent()) {
+            return entity.map(PhysicalEntity::geometry);
+        }
+        Optional<Location> position = positions.of(around.entity());
+        if (position.isEmpty()) {
+            positionWarnings.add("within: entity '" + around.entity() + "' has no recent position"
+                    + (readsWorld ? "" : ", and using its geometry needs the permission " + Permission.READ_WORLD));
+        }
+        return position.map(Location::point);
+    }
+
     private Area area(Geofence geofence, @Nullable Location origin) throws WorldUnavailableException {
         if (geofence instanceof Geofence.Around around) {
             if (origin == null) {
@@ -151,7 +181,7 @@ public final class QueryParser {
                 throw new HttpStatusException(
                         400,
                         "within: entity '" + of.entity() + "' is not an area;"
-                                + " to search around it, use CIRCLE, or POST a descriptor with a moving stage");
+                                + " to search around it, use AROUND (id, meters)");
             }
         }
         return (Area) geofence;

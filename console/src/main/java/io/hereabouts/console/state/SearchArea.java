@@ -3,6 +3,7 @@ package io.hereabouts.console.state;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.geofence.StageArea;
@@ -12,6 +13,7 @@ import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Relation;
 import io.hereabouts.model.neighborhood.Stage;
 import java.util.List;
+import java.util.Optional;
 import org.locationtech.jts.geom.CoordinateXY;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
@@ -53,6 +55,19 @@ final class SearchArea {
         }
         Geometry polygons = ((Polygons) geofence).geometry();
         return new SearchArea(geofence, new PreparedStage(Condition.INTERSECTS, Quantifier.ANY, List.of(polygons)));
+    }
+
+    /**
+     * Returns the condition that an entity is near the entity of a geofence.
+     *
+     * @param place the geometry or position of the geofence's entity; if it is empty, nothing matches
+     */
+    static SearchArea of(Geofence.AroundEntity geofence, Optional<Geometry> place) {
+        List<Geometry> references = place.stream().toList();
+        return new SearchArea(
+                place.map(geofence::at)
+                        .orElseGet(() -> new StageArea(geofence.condition(), Quantifier.ANY, references)),
+                new PreparedStage(geofence.condition(), Quantifier.ANY, references));
     }
 
     /**

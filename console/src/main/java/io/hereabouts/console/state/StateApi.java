@@ -8,6 +8,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.WorldModel;
 import io.javalin.http.HandlerType;
 import java.time.Duration;
@@ -27,6 +28,7 @@ public final class StateApi {
 
     private final LatestState state;
     private final WorldModel world;
+    private final PositionSource positions;
     private final DescriptorLimits limits;
 
     /**
@@ -41,9 +43,10 @@ public final class StateApi {
     /** Allows one request to forget entities at a time, because each such request opens its own Kafka clients. */
     private final Shares forgetting = new Shares("requests to forget entities", 1, TIMEOUT);
 
-    public StateApi(LatestState state, WorldModel world, DescriptorLimits limits) {
+    public StateApi(LatestState state, WorldModel world, PositionSource positions, DescriptorLimits limits) {
         this.state = state;
         this.world = world;
+        this.positions = positions;
         this.limits = limits;
     }
 
@@ -72,7 +75,7 @@ public final class StateApi {
     }
 
     private Object search(Request request, boolean hasDescriptor) throws Exception {
-        QueryParser parser = new QueryParser(request.parameters(), request.caller(), world);
+        QueryParser parser = new QueryParser(request.parameters(), request.caller(), world, positions);
         return state.search(
                 parser,
                 hasDescriptor

@@ -26,6 +26,7 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
 import java.nio.ByteBuffer;
@@ -77,6 +78,8 @@ class StateQueryTest {
     private final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
 
     private final StateTable table = new StateTable(3_000);
+    private final PositionSource positions = entity ->
+            Optional.of(new Location(0.5, 0.003)).filter(at -> entity.value().endsWith("/1"));
     private final WorldJoin join = new WorldJoin(world, table);
 
     @ParameterizedTest
@@ -148,6 +151,10 @@ class StateQueryTest {
         assertThat(ids("within=CIRCLE (0.5 0.001, 111)")).containsExactly("park/1", "road/1");
         assertThat(ids("within=AROUND (110)&near=0.5,0.001")).containsExactly("park/1");
         assertThat(ids("within=ENTITY (park/1)")).containsExactly("park/1", "van/1");
+        assertThat(ids("within=AROUND (bus/1, 331)")).containsExactly("park/1", "van/1");
+        assertThat(ids("within=AROUND (bus/1, 332)")).containsExactly("park/1", "road/1", "van/1");
+        assertThat(ids("within=AROUND (road/1, 56)")).containsExactly("park/1", "road/1");
+        assertThat(ids("within=AROUND (bus/2, 1e8)")).isEmpty();
         assertThat(ids("limit=2")).containsExactly("nowhere/1", "park/1", "road/1", "van/1");
 
         world.apply(ChangeSet.upsert(List.of(entity("nowhere/1", "gate", "POINT (0.5 0.0011)"))));
@@ -361,7 +368,7 @@ class StateQueryTest {
     }
 
     private List<String> warnings(String parameter, String value) throws Exception {
-        QueryParser parser = new QueryParser(Map.of(parameter, value), READER, world);
+        QueryParser parser = new QueryParser(Map.of(parameter, value), READER, world, positions);
         StateQuery query = parser.parse(null, NOW);
         return parser.warnings(query, query.run(table, WorkBudget.UNLIMITED));
     }
@@ -444,6 +451,6 @@ class StateQueryTest {
         Map<String, String> parameters = Stream.of(query.split("&", -1))
                 .map(each -> each.split("=", 2))
                 .collect(Collectors.toMap(each -> each[0], each -> each[1]));
-        return new QueryParser(parameters, READER, world).parse(descriptor, NOW);
+        return new QueryParser(parameters, READER, world, positions).parse(descriptor, NOW);
     }
 }

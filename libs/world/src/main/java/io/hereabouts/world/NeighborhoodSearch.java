@@ -2,15 +2,21 @@ package io.hereabouts.world;
 
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.locationtech.jts.geom.Geometry;
 
 /**
@@ -22,16 +28,19 @@ public final class NeighborhoodSearch {
 
     private final NeighborhoodDescriptor descriptor;
     private final UnknownReferences onUnknown;
+    private final PositionSource positions;
     private final ResolutionLimits limits;
     private final Deadline deadline;
 
     public NeighborhoodSearch(
             NeighborhoodDescriptor descriptor,
             UnknownReferences onUnknown,
+            PositionSource positions,
             ResolutionLimits limits,
             Deadline deadline) {
         this.descriptor = descriptor;
         this.onUnknown = onUnknown;
+        this.positions = positions;
         this.limits = limits;
         this.deadline = deadline;
     }
@@ -40,14 +49,15 @@ public final class NeighborhoodSearch {
      * Resolves the descriptor against one version of the world model. This method can be called again, but all calls
      * share one deadline.
      *
-     * @throws UnresolvableException if a limit is exceeded, or if a reference is unknown or has no geometry and the
-     *     search was created with {@link UnknownReferences#REFUSE}
+     * @throws UnresolvableException if a limit is exceeded, or if the search was created with
+     *     {@link UnknownReferences#REFUSE} and a reference is unknown, or moves although the source allows no positions
      */
     public <X extends Exception> Resolution in(WorldView<X> world) throws X, UnresolvableException {
         ReferenceGeometries held = new ReferenceGeometries();
         List<List<EntityId>> found = new ArrayList<>();
         List<Footprint.Reach> reaches = new ArrayList<>();
         Set<EntityId> unknown = new HashSet<>();
+        Map<EntityId, Optional<Location>> placed = new HashMap<>();
         List<Geometry> movingReferences = List.of();
         List<CategoryWarning> filterWarnings = new ArrayList<>();
         for (Stage stage : descriptor.stages()) {
@@ -55,33 +65,47 @@ public final class NeighborhoodSearch {
             WorldView.Sink hold = (id, geometry, properties) -> held.add(index, id, geometry);
             world.named(stage, hold);
             Set<EntityId> references = new HashSet<>();
+            Set<EntityId> moving = new HashSet<>();
+            List<Geometry> geometries = inlineGeometries(stage);
             for (EntityId id : stage.named()) {
-                if (held.has(id) && !held.of(id).isEmpty()) {
+                if (!held.has(id)) {
+                    leaveOut(id, unknown, () -> UnresolvableException.unknownReference(index, id));
+                } else if (!held.of(id).isEmpty()) {
                     references.add(id);
-                } else if (onUnknown == UnknownReferences.LEAVE_OUT) {
-                    unknown.add(id);
-                } else if (held.has(id)) {
-                    throw UnresolvableException.noGeometry(index, "references", id);
                 } else {
-                    throw UnresolvableException.unknownReference(index, id);
+                    Optional<Location> position = place(id, placed);
+                    if (positions instanceof PositionSource.None none) {
+                        leaveOut(
+                                id,
+                                unknown,
+                                () -> UnresolvableException.noGeometry(index, "references", id, none.advice()));
+                    } else {
+                        moving.add(id);
+                        position.map(Location::point).ifPresent(geometries::add);
+                    }
                 }
             }
             stage.from().forEach(earlier -> references.addAll(found.get(earlier)));
-            List<Geometry> geometries = inlineGeometries(stage);
-            if (onUnknown == UnknownReferences.REFUSE && geometries.isEmpty()) {
+            references.removeAll(moving);
+            if (onUnknown == UnknownReferences.REFUSE && geometries.isEmpty() && moving.isEmpty()) {
                 requireSomeGeometry(index, references, held);
+            }
+            Set<EntityId> excluded = references;
+            if (!moving.isEmpty()) {
+                excluded = new HashSet<>(references);
+                excluded.addAll(moving);
             }
             StageSearch search;
             if (stage.moving()) {
                 references.stream().sorted().map(held::of).forEach(geometries::add);
                 movingReferences = geometries;
-                search = new StageSearch(stage, List.of(), references, deadline);
-                found.add(search.allBut(references, world));
+                search = new StageSearch(stage, List.of(), excluded, deadline);
+                found.add(search.allBut(excluded, world));
                 reaches.add(new Footprint.Reach(stage.categories(), true, List.of()));
             } else {
                 references.forEach(id -> geometries.add(held.of(id)));
 
-                search = new StageSearch(stage, geometries, references, deadline);
+                search = new StageSearch(stage, geometries, excluded, deadline);
                 try {
                     found.add(isReferredTo(index) ? search.find(world, hold) : search.findIds(world));
                 } catch (TooComplexException e) {
@@ -96,11 +120,35 @@ public final class NeighborhoodSearch {
         }
         Footprint footprint = new Footprint(Footprint.named(descriptor), reaches);
         Resolution resolution = Resolution.of(
-                world.version(), found, descriptor.select(), unknown, footprint, movingReferences, filterWarnings);
+                world.version(),
+                found,
+                descriptor.select(),
+                unknown,
+                footprint,
+                movingReferences,
+                placed,
+                filterWarnings);
         if (resolution.selected().size() > limits.maxEntities()) {
             throw UnresolvableException.tooManyEntities(resolution.selected().size(), limits);
         }
         return resolution;
+    }
+
+    private void leaveOut(EntityId id, Set<EntityId> unknown, Supplier<UnresolvableException> refusal)
+            throws UnresolvableException {
+        if (onUnknown == UnknownReferences.REFUSE) {
+            throw refusal.get();
+        }
+        unknown.add(id);
+    }
+
+    /** Returns the position of a moving reference, which is the same in all stages that name it. */
+    private Optional<Location> place(EntityId id, Map<EntityId, Optional<Location>> placed)
+            throws UnresolvableException {
+        if (!placed.containsKey(id)) {
+            placed.put(id, positions.of(id));
+        }
+        return Objects.requireNonNull(placed.get(id));
     }
 
     /**
@@ -110,7 +158,11 @@ public final class NeighborhoodSearch {
     private static void requireSomeGeometry(int stage, Set<EntityId> references, ReferenceGeometries held)
             throws UnresolvableException {
         if (!references.isEmpty() && references.stream().map(held::of).allMatch(Geometry::isEmpty)) {
-            throw UnresolvableException.noGeometry(stage, "from", Collections.min(references));
+            throw UnresolvableException.noGeometry(
+                    stage,
+                    "from",
+                    Collections.min(references),
+                    "; a stage follows a position only if it lists the entity in \"references\"");
         }
     }
 

@@ -1,8 +1,11 @@
 package io.hereabouts.world;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.locationtech.jts.geom.Geometry;
 
 /**
@@ -18,6 +21,8 @@ import org.locationtech.jts.geom.Geometry;
  * @param movingReferences the geometries with which a moving stage compares locations, in a deterministic order. A
  *     moving stage contains every entity of its categories that passes its filter, because any of them may move into
  *     its area.
+ * @param positions the entities that the descriptor names and that have no geometry, each with the position at which it
+ *     was placed; empty if it had none, and was left out
  * @param filterWarnings a warning for each empty stage whose filter reads a property that none of its candidates has
  */
 public record Resolution(
@@ -27,6 +32,7 @@ public record Resolution(
         List<EntityId> unknown,
         Footprint footprint,
         List<Geometry> movingReferences,
+        Map<EntityId, Optional<Location>> positions,
         List<CategoryWarning> filterWarnings) {
 
     public Resolution {
@@ -34,6 +40,7 @@ public record Resolution(
         selected = List.copyOf(selected);
         unknown = List.copyOf(unknown);
         movingReferences = List.copyOf(movingReferences);
+        positions = Map.copyOf(positions);
         filterWarnings = List.copyOf(filterWarnings);
     }
 
@@ -50,6 +57,7 @@ public record Resolution(
             Collection<EntityId> unknown,
             Footprint footprint,
             List<Geometry> movingReferences,
+            Map<EntityId, Optional<Location>> positions,
             List<CategoryWarning> filterWarnings) {
         List<EntityId> selected = select.size() == 1
                 ? stages.get(select.get(0))
@@ -65,6 +73,22 @@ public record Resolution(
                 unknown.stream().sorted().toList(),
                 footprint,
                 movingReferences,
+                positions,
                 filterWarnings);
+    }
+
+    /** Returns a warning if some references have neither a geometry nor a recent position. */
+    public Optional<String> positionWarning() {
+        List<EntityId> lost = positions.entrySet().stream()
+                .filter(each -> each.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+        return lost.stream()
+                .findFirst()
+                .map(first -> lost.size() == 1
+                        ? "entity '" + first + "' has no recent position, so it is left out until it reports one"
+                        : "entity '" + first + "' and " + (lost.size() - 1)
+                                + " more have no recent position, so they are left out until they report one");
     }
 }

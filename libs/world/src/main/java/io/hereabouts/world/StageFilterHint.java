@@ -41,7 +41,7 @@ public final class StageFilterHint {
         for (int i = 0; i < descriptor.stages().size(); i++) {
             String filter = descriptor.stages().get(i).filter();
             if (filter != null && resolution.stages().get(i).isEmpty()) {
-                List<EntityId> rejected = withoutFilter(descriptor, i, world);
+                List<EntityId> rejected = withoutFilter(descriptor, i, resolution, world);
                 return rejected.isEmpty()
                         ? Optional.empty()
                         : Optional.of("the filter of stage " + i + " rejects "
@@ -55,7 +55,8 @@ public final class StageFilterHint {
     }
 
     /** Returns the entities that a stage would have without its filter, or none if that search exceeds a limit. */
-    private static List<EntityId> withoutFilter(NeighborhoodDescriptor descriptor, int index, WorldModel world)
+    private static List<EntityId> withoutFilter(
+            NeighborhoodDescriptor descriptor, int index, Resolution resolution, WorldModel world)
             throws WorldUnavailableException {
         Stage stage = descriptor.stages().get(index);
         List<Stage> stages = new ArrayList<>(descriptor.stages().subList(0, index));
@@ -68,7 +69,10 @@ public final class StageFilterHint {
                 stage.match(),
                 stage.moving()));
         try {
-            return world.resolve(new NeighborhoodDescriptor(stages, List.of(index)))
+            return world.resolve(
+                            new NeighborhoodDescriptor(stages, List.of(index)),
+                            UnknownReferences.REFUSE,
+                            id -> resolution.positions().getOrDefault(id, Optional.empty()))
                     .selected();
         } catch (UnresolvableException e) {
             return List.of();

@@ -1,6 +1,6 @@
 package io.hereabouts.world;
 
-/** The handling of a reference that is missing from the world model or has no geometry. */
+/** The handling of a reference that is missing from the world model, or that moves but may not be followed. */
 public enum UnknownReferences {
     /** The resolution fails. This is used for new subscriptions, so that the subscriber learns of the mistake. */
     REFUSE,

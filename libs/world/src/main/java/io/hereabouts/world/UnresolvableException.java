@@ -21,7 +21,9 @@ public final class UnresolvableException extends Exception {
         /** The resolution exceeded its time limit. */
         TOO_SLOW,
         /** Comparing a reference with one entity would take too much time or memory. */
-        TOO_COMPLEX
+        TOO_COMPLEX,
+        /** The positions of moving entities have not been read yet. Unlike with the other reasons, retrying helps. */
+        UNAVAILABLE
     }
 
     private final Reason reason;
@@ -46,13 +48,16 @@ public final class UnresolvableException extends Exception {
      * Returns the exception for a reference that has no geometry.
      *
      * @param key the member of the stage from which the reference comes: {@code references} or {@code from}
+     * @param advice the end of the message, beginning with punctuation
      */
-    static UnresolvableException noGeometry(int stage, String key, EntityId id) {
+    static UnresolvableException noGeometry(int stage, String key, EntityId id, String advice) {
         return new UnresolvableException(
-                Reason.NO_GEOMETRY,
-                "$.stages[" + stage + "]." + key,
-                "entity '" + id + "' has no geometry to compare with; for the surroundings of a moving client, use the"
-                        + " geofence AROUND");
+                Reason.NO_GEOMETRY, "$.stages[" + stage + "]." + key, "entity '" + id + "' has no geometry" + advice);
+    }
+
+    static UnresolvableException positionsUnavailable() {
+        return new UnresolvableException(
+                Reason.UNAVAILABLE, "$", "the positions have not been read from the Kafka topic state yet; try again");
     }
 
     public static UnresolvableException tooManyEntities(long entities, ResolutionLimits limits) {

@@ -34,14 +34,20 @@ public interface WorldModel extends AutoCloseable {
         return resolve(descriptor, UnknownReferences.REFUSE);
     }
 
+    /** Resolves a descriptor from the world model alone, so that a reference without geometry counts as unknown. */
+    default Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown)
+            throws UnresolvableException, WorldUnavailableException {
+        return resolve(descriptor, unknown, PositionSource.NONE);
+    }
+
     /**
      * Computes the entities of a neighborhood in the newest version.
      *
-     * @throws UnresolvableException if the descriptor has an unusable reference or exceeds a limit; retrying does not
-     *     help
+     * @param positions is asked once for each entity that the descriptor names and that has no geometry
+     * @throws UnresolvableException if the descriptor has an unusable reference or exceeds a limit
      * @throws WorldUnavailableException if the world model cannot be reached at the moment; the caller can retry later
      */
-    Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown)
+    Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown, PositionSource positions)
             throws UnresolvableException, WorldUnavailableException;
 
     /**

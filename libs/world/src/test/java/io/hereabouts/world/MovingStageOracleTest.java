@@ -74,7 +74,8 @@ final class MovingStageOracleTest {
     void shouldExplainALocationAsTheAreaCoversIt(String where, String match) throws Exception {
         NeighborhoodDescriptor descriptor = descriptor(where, match);
         Area area = area(descriptor);
-        Membership membership = new Membership(new InMemoryWorld(ResolutionLimits.DEFAULT), descriptor);
+        Membership membership =
+                new Membership(new InMemoryWorld(ResolutionLimits.DEFAULT), descriptor, PositionSource.NONE);
 
         for (int i = 0; i < 20; i++) {
             Location at = somewhere();

@@ -83,7 +83,7 @@ public abstract class RandomWorldsContract {
                     NeighborhoodDescriptor descriptor = random.descriptor(ENTITIES);
                     List<EntityId> selected = world.resolve(descriptor, UnknownReferences.LEAVE_OUT)
                             .selected();
-                    Membership membership = new Membership(world, descriptor);
+                    Membership membership = new Membership(world, descriptor, PositionSource.NONE);
                     for (PhysicalEntity entity : entities) {
                         Finding finding = membership.ofEntity(entity.id());
                         assertThat(finding.isInside())

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.world.UnresolvableException.Reason;
@@ -445,6 +446,41 @@ public abstract class ResolutionContract extends WorldFixture {
         assertThatThrownBy(() -> resolve("{\"stages\": [" + stages + "]}"))
                 .isInstanceOf(UnresolvableException.class)
                 .hasMessageStartingWith(path + ": entity 'bus/7' has no geometry");
+    }
+
+    @Test
+    void shouldPlaceAReferenceWithoutGeometryAtItsPosition() throws Exception {
+        put("bus/7", "bus", "GEOMETRYCOLLECTION EMPTY");
+        put("bus/8", "bus", "GEOMETRYCOLLECTION EMPTY");
+        put("depot", "depot", "POINT (5 5)");
+        put("west", "zone", "POLYGON ((0 0, 1 0, 1 1, 0 1, 0 0))");
+        put("east", "zone", "POLYGON ((2 0, 3 0, 3 1, 2 1, 2 0))");
+        String containing = stage("bus/7", List.of("zone"), "{\"relation\":\"contains\"}");
+
+        assertThat(at(containing, new Location(0.5, 0.5)).selected()).containsExactly(EntityId.of("west"));
+        assertThat(at(containing, new Location(2.5, 0.5)).selected()).containsExactly(EntityId.of("east"));
+        assertThat(at(near("bus/7", "zone", 200), new Location(1.001, 0.5)).selected())
+                .containsExactly(EntityId.of("west"));
+        assertThat(at(near("depot", "zone", 200), new Location(0.5, 0.5)).selected())
+                .as("a geometry takes precedence over a position")
+                .isEmpty();
+
+        Resolution moving = at(
+                """
+                {"stages": [{"references": ["bus/7"], "moving": true, "categories": ["bus"]}]}""",
+                new Location(1, 2));
+        assertThat(moving.selected()).containsExactly(EntityId.of("bus/8"));
+        assertThat(moving.movingReferences()).containsExactly(new Location(1, 2).point());
+        assertThat(moving.positionWarning()).isEmpty();
+
+        Resolution lost = world.resolve(PARSER.parse(containing), UnknownReferences.REFUSE, id -> Optional.empty());
+        assertThat(lost.selected()).isEmpty();
+        assertThat(lost.unknown()).isEmpty();
+        assertThat(lost.positionWarning().orElseThrow()).startsWith("entity 'bus/7' has no recent position");
+    }
+
+    private Resolution at(String descriptor, Location position) throws Exception {
+        return world.resolve(PARSER.parse(descriptor), UnknownReferences.REFUSE, id -> Optional.of(position));
     }
 
     @Test

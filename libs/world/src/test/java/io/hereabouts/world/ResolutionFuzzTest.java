@@ -15,6 +15,7 @@ import io.hereabouts.testkit.fuzz.InputLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -64,7 +65,8 @@ class ResolutionFuzzTest {
         LIMITS.check(() -> {
             try {
                 NeighborhoodDescriptor descriptor = WorldFixture.PARSER.parse(new String(input, UTF_8));
-                Resolution resolution = WORLD.resolve(descriptor, UnknownReferences.REFUSE);
+                Resolution resolution = WORLD.resolve(
+                        descriptor, UnknownReferences.REFUSE, moving -> Optional.of(new Location(180, 1)));
                 if (descriptor.movingStage().isPresent()) {
                     AreaCodec.read(AreaCodec.write(descriptor, resolution.movingReferences()))
                             .isCrossedBy(

@@ -12,6 +12,7 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -112,10 +113,9 @@ final class Connection implements ClientConnection, Transport.Listener {
     }
 
     @Override
-    public boolean mayUseStageFilters(Constraint constraint) {
+    public Optional<String> missingPermission(Constraint constraint) {
         return client.admission()
-                .map(admission -> security.access().orElseThrow().mayUseStageFilters(admission, constraint))
-                .orElse(true);
+                .flatMap(admission -> security.access().orElseThrow().missingPermission(admission, constraint));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -114,33 +115,19 @@ final class InboundSubscriptions implements SubscribeIntake {
     }
 
     /**
-     * The information about a neighborhood that is added to a SUBACK.
-     *
-     * @param warning the resolver's warning for the Reason String; empty if there is none
-     * @param properties the user property with the number of entities in the neighborhood, if that applies
+     * Returns the resolver's warning and the entity count for the first of these subscriptions that a resolver is
+     * concerned with. Must be called on the edge loop.
      */
-    private record Summary(String warning, Map<String, String> properties) {}
-
-    /**
-     * Returns the resolver's warning and the entity count for the neighborhood of these subscriptions. Both are empty
-     * if no status of the neighborhood is available. Must be called on the edge loop.
-     */
-    private Summary statusOf(List<Subscription> wanted) {
+    private StatusTopics.Summary statusOf(List<Subscription> wanted) {
         return wanted.stream()
-                .map(Subscription::constraint)
-                .filter(constraint -> constraint.described().hasMembers())
+                .filter(each -> each.constraint().described().hasMembers())
                 .findFirst()
-                .flatMap(constraint -> statuses.of(client.id(), constraint.described())
-                        .map(status -> new Summary(
-                                status.getWarning(),
-                                constraint.neighborhood().hasMembers()
-                                        ? Map.of(rules.names().entities(), String.valueOf(status.getEntityCount()))
-                                        : Map.of())))
-                .orElse(new Summary("", Map.of()));
+                .map(statuses::summary)
+                .orElse(new StatusTopics.Summary("", OptionalInt.empty()));
     }
 
-    private static SubscribePacket.Answer answer(
-            List<SubscribeRules.Decision> decisions, Iterator<Verdict> ofServed, Summary neighborhood) {
+    private SubscribePacket.Answer answer(
+            List<SubscribeRules.Decision> decisions, Iterator<Verdict> ofServed, StatusTopics.Summary neighborhood) {
         List<ReasonCode> codes = new ArrayList<>();
         Set<String> reasons = new LinkedHashSet<>();
         for (SubscribeRules.Decision decision : decisions) {
@@ -152,7 +139,11 @@ final class InboundSubscriptions implements SubscribeIntake {
         }
         reasons.add(neighborhood.warning());
         reasons.remove("");
-        return new SubscribePacket.Answer(codes, String.join("; ", reasons), neighborhood.properties());
+        OptionalInt entities = neighborhood.entities();
+        return new SubscribePacket.Answer(
+                codes,
+                String.join("; ", reasons),
+                entities.isEmpty() ? Map.of() : Map.of(rules.names().entities(), String.valueOf(entities.getAsInt())));
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
@@ -182,8 +181,9 @@ final class SubscribeRules {
             return new Serve(Subscription.plain(client.id(), subscribed, options));
         }
         ConstraintParser.Valid valid = (ConstraintParser.Valid) constraint;
-        if (shared && valid.constraint().geofence() instanceof Geofence.Around) {
-            return invalid("shared_around", names.geofence() + ": AROUND follows one client, and cannot be shared");
+        Optional<String> notShareable = shared ? valid.constraint().whyNotShareable() : Optional.empty();
+        if (notShareable.isPresent()) {
+            return invalid("shared_around", names.geofence() + ": " + notShareable.get());
         }
         if (shared && valid.constraint().detection() != null) {
             return invalid("detect", names.detect() + ": events follow one session, and cannot be shared");
@@ -216,8 +216,9 @@ final class SubscribeRules {
         if (!access.mayJoinGroup(admission, wanted)) {
             return notAuthorized(wanted, ": the share name is reserved");
         }
-        if (!access.mayUseStageFilters(admission, wanted.constraint())) {
-            return notAuthorized(wanted, ": a stage's filter needs read-world, or a grant that names the neighborhood");
+        Optional<String> missing = access.missingPermission(admission, wanted.constraint());
+        if (missing.isPresent()) {
+            return notAuthorized(wanted, ": " + missing.get());
         }
         if (client.isFieldEdge()
                 && wanted.neighborhood().hasMembers()

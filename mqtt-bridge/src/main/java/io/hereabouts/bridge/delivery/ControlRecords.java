@@ -78,6 +78,9 @@ public final class ControlRecords {
         } else if (record instanceof Resolved resolved) {
             statuses.resolved(resolved);
             NeighborhoodId asked = interests.requested(resolved.getRequestId());
+            if (asked != null) {
+                subscribing.heard(asked, resolved.getReasonString());
+            }
             if (asked != null && resolved.getReasonCode() == ReasonCode.SUCCESS.code()) {
                 subscribing.resolved(asked, decoded.area());
             }
@@ -94,7 +97,9 @@ public final class ControlRecords {
         } else if (record instanceof NeighborhoodStatus changed) {
             statuses.changed(changed);
             if (changed.getFailure().isEmpty()) {
-                subscribing.resolved(NeighborhoodId.of(changed.getNeighborhood()), decoded.area());
+                NeighborhoodId neighborhood = NeighborhoodId.of(changed.getNeighborhood());
+                subscribing.heard(neighborhood, changed.getWarning());
+                subscribing.resolved(neighborhood, decoded.area());
             }
         } else {
             throw new UndecodableException(

@@ -33,7 +33,7 @@ public final class MessageFences {
     /**
      * Parses the geofence of a message. The result is an {@link Area} or an {@code AROUND} geofence.
      *
-     * @throws IllegalArgumentException if the text is invalid, too complex, or an {@code ENTITY} geofence
+     * @throws IllegalArgumentException if the text is invalid, too complex, or names an entity
      */
     public static Geofence read(String text) {
         Geofence geofence;
@@ -44,6 +44,9 @@ public final class MessageFences {
             geofence = GeofenceCodec.readSent(text);
             if (geofence instanceof Geofence.OfEntity) {
                 throw new IllegalArgumentException("ENTITY is for subscriptions only");
+            }
+            if (geofence instanceof Geofence.AroundEntity) {
+                throw new IllegalArgumentException("AROUND with an entity is for subscriptions only");
             }
             if (geofence instanceof Polygons polygons
                     && polygons.segmentsAtOneLatitude() > MAX_SEGMENTS_AT_ONE_LATITUDE) {

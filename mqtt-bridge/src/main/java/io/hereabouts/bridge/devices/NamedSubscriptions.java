@@ -11,7 +11,6 @@ import io.hereabouts.edgeapi.security.Acl;
 import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.HashMap;
@@ -156,8 +155,9 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         }
         if (!filter.topicFilter().equals(served.topicFilter())) {
             suspend(served, "detect was added or removed, and with it the topic level for the event", service);
-        } else if (served.isShared() && (wanted.detection() != null || wanted.geofence() instanceof Geofence.Around)) {
-            suspend(served, "AROUND and detect cannot be shared", service);
+        } else if (served.isShared()
+                && (wanted.detection() != null || wanted.whyNotShareable().isPresent())) {
+            suspend(served, wanted.whyNotShareable().orElse("detect cannot be shared"), service);
         } else if (client != null && !isAuthorized(client, filter)) {
             suspend(served, "not authorized", service);
         } else {
@@ -172,7 +172,10 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
                         filter.topicFilter(),
                         filter.named().descriptor(),
                         wanted)
-                && security.access().orElseThrow().mayUseStageFilters(client.admission(), wanted);
+                && security.access()
+                        .orElseThrow()
+                        .missingPermission(client.admission(), wanted)
+                        .isEmpty();
     }
 
     private void replace(Subscription served, Constraint wanted, SubscriptionService service) {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,13 +67,14 @@ final class EdgeChecks {
         }
         List<Step> steps = new ArrayList<>();
         Conditions conditions = disclosed(Conditions.of(subscription, table));
-        boolean isAreaWithheld =
-                !disclosure.world() && !constraint.resolvedAreas().isEmpty();
+        Optional<Permission> missing = disclosure
+                .missing(constraint.followsPosition())
+                .filter(needed -> !constraint.resolvedAreas().isEmpty());
         boolean decidesByEvents = constraint.detection() != null
                 && probe.location() != null
-                && (isAreaWithheld || !conditions.lackArea());
+                && (missing.isPresent() || !conditions.lackArea());
         if (decidesByEvents) {
-            steps.add(events(subscription, isAreaWithheld, now));
+            steps.add(events(subscription, missing, now));
         }
         if (subscription.isShared()) {
             steps.add(chosenMember(subscription));
@@ -91,21 +93,23 @@ final class EdgeChecks {
         };
     }
 
-    /** Removes the areas that come from the world model, unless the caller may read it. */
+    /** Removes the areas that come from the world model or from positions, unless the caller may read these. */
     private Conditions disclosed(Conditions conditions) {
-        if (disclosure.world()) {
-            return conditions;
-        }
-        boolean isOfEntity = conditions.constraint().geofence() instanceof Geofence.OfEntity;
-        return new Conditions(conditions.constraint(), isOfEntity ? null : conditions.geofence(), null);
+        Constraint constraint = conditions.constraint();
+        Geofence geofence = constraint.geofence();
+        boolean hidesGeofence = geofence instanceof Geofence.Resolved
+                && disclosure.missing(geofence instanceof Geofence.AroundEntity).isPresent();
+        boolean hidesStage = disclosure.missing(constraint.followsReferences()).isPresent();
+        return new Conditions(
+                constraint, hidesGeofence ? null : conditions.geofence(), hidesStage ? null : conditions.movingStage());
     }
 
-    private Step events(Subscription subscription, boolean isAreaWithheld, long now) {
+    private Step events(Subscription subscription, Optional<Permission> missing, long now) {
         if (!disclosure.others()) {
             return Step.withheld(Check.EVENTS, "events against earlier fixes", Permission.ADMINISTER);
         }
-        if (isAreaWithheld) {
-            return Step.withheld(Check.EVENTS, "events in an area of the world", Permission.READ_WORLD);
+        if (missing.isPresent()) {
+            return Step.withheld(Check.EVENTS, "events in an area of the world", missing.get());
         }
         Location location = Objects.requireNonNull(probe.location());
         Fix fix = new Fix(Objects.toString(probe.entity(), ""), location, 0, now, now, /* isLive= */ true, 0);
@@ -113,6 +117,11 @@ final class EdgeChecks {
         if (!preview.events().isEmpty()) {
             String detected = preview.events().stream().map(Event::toString).collect(Collectors.joining(", "));
             return Step.of(Check.EVENTS, true, "the message causes the event " + detected);
+        }
+        if (subscription.constraint().geofence() instanceof Geofence.AroundEntity around
+                && around.entity().equals(probe.entity())) {
+            return Step.of(
+                    Check.EVENTS, false, "the geofence follows " + around.entity() + ", which causes no events in it");
         }
         Detection detection = Objects.requireNonNull(subscription.constraint().detection());
         String thing = Objects.toString(probe.entity(), "its publisher");

@@ -86,28 +86,45 @@ final class Reasons implements Conditions.Findings {
     @Override
     public void geofence(Containment found) {
         Geofence fence = conditions.constraint().geofence();
-        String name = fence instanceof Geofence.Around around
-                ? "the geofence, a circle of " + Metres.exact(around.metres()) + " around the client"
-                : fence instanceof Geofence.OfEntity of ? "the geofence, the area of " + of.entity() : "the geofence";
         steps.add(
                 switch (found) {
                     case INSIDE, OUTSIDE ->
                         ofMessage(
-                                Check.GEOFENCE, found, position(found, probe.location(), conditions.geofence(), name));
+                                Check.GEOFENCE,
+                                found,
+                                position(found, probe.location(), conditions.geofence(), name(fence)));
                     case NO_LOCATION -> withoutLocation(Check.GEOFENCE, "geofence");
-                    case NO_AREA ->
-                        fence instanceof Geofence.OfEntity of
-                                ? withoutAreaOfWorld(
-                                        Check.GEOFENCE,
-                                        "the geofence of an entity",
-                                        "the geofence is the area of " + of.entity()
-                                                + ", which is not in the world model or is not a polygon")
-                                : Step.of(
-                                        Check.GEOFENCE,
-                                        false,
-                                        "the geofence is a circle around the client, but the client has no current"
-                                                + " location");
+                    case NO_AREA -> withoutArea(fence);
                 });
+    }
+
+    private static String name(@Nullable Geofence fence) {
+        if (fence instanceof Geofence.Around around) {
+            return "the geofence, a circle of " + Metres.exact(around.metres()) + " around the client";
+        }
+        if (fence instanceof Geofence.AroundEntity around) {
+            return "the geofence, " + Metres.exact(around.metres()) + " around " + around.entity();
+        }
+        return fence instanceof Geofence.OfEntity of ? "the geofence, the area of " + of.entity() : "the geofence";
+    }
+
+    private Step withoutArea(@Nullable Geofence fence) {
+        if (fence instanceof Geofence.OfEntity of) {
+            return withoutResolvedArea(
+                    Check.GEOFENCE,
+                    "the geofence of an entity",
+                    /* followsPosition= */ false,
+                    "the geofence is the area of " + of.entity()
+                            + ", which is not in the world model or is not a polygon");
+        }
+        if (fence instanceof Geofence.AroundEntity around) {
+            return withoutResolvedArea(
+                    Check.GEOFENCE, "the geofence around an entity", /* followsPosition= */ true, around.warning());
+        }
+        return Step.of(
+                Check.GEOFENCE,
+                false,
+                "the geofence is a circle around the client, but the client has no current location");
     }
 
     @Override
@@ -119,9 +136,10 @@ final class Reasons implements Conditions.Findings {
                     case OUTSIDE -> ofMessage(check, found, "outside the area of the moving stage");
                     case NO_LOCATION -> withoutLocation(check, "moving stage");
                     case NO_AREA ->
-                        withoutAreaOfWorld(
+                        withoutResolvedArea(
                                 check,
                                 "the moving stage",
+                                conditions.constraint().followsReferences(),
                                 "the resolver has not sent the area of the moving stage yet");
                 });
     }
@@ -170,9 +188,12 @@ final class Reasons implements Conditions.Findings {
                 : "";
     }
 
-    /** Reports that an area of the world model is not known, or else that the caller may not see that area. */
-    private Step withoutAreaOfWorld(Check check, String area, String text) {
-        return disclosure.world() ? Step.of(check, false, text) : Step.withheld(check, area, Permission.READ_WORLD);
+    /** Reports that an area from the resolver is not known, or else that the caller may not see that area. */
+    private Step withoutResolvedArea(Check check, String area, boolean followsPosition, String text) {
+        return disclosure
+                .missing(followsPosition)
+                .map(needed -> Step.withheld(check, area, needed))
+                .orElse(Step.of(check, false, text));
     }
 
     private Step withoutLocation(Check check, String area) {

@@ -171,6 +171,7 @@ final class Detector {
             withCross.forEachCandidate(origin, fix.location(), candidates::add);
             candidates.removeIf(fence -> !fence.isRoutedBy(offer.handles()));
         }
+        candidates.removeIf(fence -> fence.surrounds(fix.thing()));
         EventRule.Result<Fence> result = EventRule.apply(before.last, tested, fix, candidates);
         result.events().forEach(each -> out.add(new Detected(each.fence().subscription, each.event(), each.covered())));
         if (!result.events().isEmpty()) {
@@ -189,7 +190,8 @@ final class Detector {
         if (state.last.isNewerThan(fix)) {
             return new Events.Preview(!visits.isEmpty(), true, List.of());
         }
-        EventRule.Result<Fence> result = EventRule.apply(state.last, visits, fix, List.of(fence));
+        EventRule.Result<Fence> result =
+                EventRule.apply(state.last, visits, fix, fence.surrounds(fix.thing()) ? List.of() : List.of(fence));
         return new Events.Preview(
                 !visits.isEmpty(),
                 false,

@@ -6,6 +6,7 @@ import io.hereabouts.model.event.Visit;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.FenceIndex;
+import io.hereabouts.model.geofence.Geofence;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -58,5 +59,11 @@ final class Fence implements EventRule.Watched {
      */
     boolean isRoutedBy(List<Long> handles) {
         return handles.contains(subscription.handle());
+    }
+
+    /** Returns whether this is a geofence around the thing itself, which never enters or leaves its own geofence. */
+    boolean surrounds(String thing) {
+        return subscription.constraint().geofence() instanceof Geofence.AroundEntity around
+                && around.entity().value().equals(thing);
     }
 }

@@ -46,6 +46,10 @@ record Status(
         return missing.isEmpty() ? "resolved" : "incomplete";
     }
 
+    Status as(NeighborhoodId other) {
+        return new Status(other, entities, worldVersion, missing, reason, warning);
+    }
+
     /** Encodes the whole status as JSON in UTF-8. */
     byte[] json() {
         try {

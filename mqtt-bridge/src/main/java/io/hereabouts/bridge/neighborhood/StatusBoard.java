@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.neighborhood;
 
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
@@ -52,13 +53,22 @@ final class StatusBoard {
 
     /**
      * Records the status from a resolver's answer to a new interest, without notifying clients. Such an answer does not
-     * list missing references, so it replaces only a status of an older world version.
+     * list missing references, so it keeps those of a status with the same world version. The size and the warning can
+     * change without a new world version, if a reference moves.
      */
     public void resolved(Status status) {
-        known.merge(
-                status.neighborhood(),
-                status,
-                (before, now) -> before.worldVersion() < now.worldVersion() ? now : before);
+        known.merge(status.neighborhood(), status, (before, now) -> {
+            if (before.worldVersion() != now.worldVersion()) {
+                return before.worldVersion() < now.worldVersion() ? now : before;
+            }
+            return new Status(
+                    now.neighborhood(),
+                    now.entities(),
+                    now.worldVersion(),
+                    before.missing(),
+                    before.reason(),
+                    now.warning());
+        });
     }
 
     /** Records a status that the resolver has sent after a change of the world, and notifies the subscribers. */
@@ -70,12 +80,21 @@ final class StatusBoard {
             subscriptions.forEachOf(status.neighborhood(), subscription -> {
                 // A client that may not inspect the neighborhood is notified only when the field "state" changes.
                 // Otherwise the mere arrival of a status would reveal that an entity has entered or left.
-                if ((hasNewState || mayInspect.test(subscription.client(), status.neighborhood()))
-                        && sent.add(Name.of(subscription))) {
+                if ((hasNewState || mayInspect(subscription)) && sent.add(Name.of(subscription))) {
                     send(subscription);
                 }
             });
         }
+    }
+
+    /**
+     * Returns whether a subscriber may see the whole status of its subscription. The status of a geofence has no
+     * members to count, and every client with such a geofence may know whether its entity has a position.
+     */
+    boolean mayInspect(Subscription subscription) {
+        Constraint constraint = subscription.constraint();
+        return (constraint.descriptor().isEmpty() && constraint.followsPosition())
+                || mayInspect.test(subscription.client(), constraint.granted());
     }
 
     /** Returns the last known status of a neighborhood, or empty if this edge has none. */
@@ -130,8 +149,10 @@ final class StatusBoard {
         String id = subscription.name().orElseThrow();
         String topic = SystemTopics.status(id);
         if (filtersOf(subscription.client()).anyMatch(filter -> filter.matches(topic)) && isTopicName(topic)) {
-            boolean isWhole = mayInspect.test(subscription.client(), status.neighborhood());
-            output.send(subscription.client(), topic, id, isWhole ? status.json() : status.stateJson());
+            boolean isWhole = mayInspect(subscription);
+            // The client knows a neighborhood that follows moving references by the id of the descriptor that it sent.
+            Status shown = status.as(subscription.constraint().granted());
+            output.send(subscription.client(), topic, id, isWhole ? shown.json() : shown.stateJson());
         }
     }
 

@@ -7,7 +7,9 @@ import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Publication;
@@ -19,7 +21,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +113,37 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
     }
 
     /**
+     * The resolver's information about a new subscription, for its SUBACK.
+     *
+     * @param warning empty if there is none
+     * @param entities the size of the neighborhood; empty if there is none, or if the client may not inspect it
+     */
+    public record Summary(String warning, OptionalInt entities) {}
+
+    /** Returns what the SUBACK says about a subscription that the client was authorized to request. */
+    public Summary summary(Subscription wanted) {
+        loop.assertInLoop();
+        Subscription served = Optional.ofNullable(subscriptions.get(wanted.key()))
+                .filter(present -> present.constraint().demandsSame(wanted.constraint()))
+                .orElse(wanted);
+        Constraint constraint = served.constraint();
+        Optional<Status> status = board.of(constraint.described())
+                .filter(known -> constraint.described().hasMembers() && board.mayInspect(served));
+        Optional<Status> ofGeofence = constraint.geofence() instanceof Geofence.AroundEntity around
+                ? board.of(around.id())
+                : Optional.empty();
+        return new Summary(
+                Stream.concat(ofGeofence.stream(), status.stream())
+                        .map(Status::warning)
+                        .filter(warning -> !warning.isEmpty())
+                        .distinct()
+                        .collect(Collectors.joining("; ")),
+                status.isPresent() && constraint.neighborhood().hasMembers()
+                        ? OptionalInt.of(status.get().entities())
+                        : OptionalInt.empty());
+    }
+
+    /**
      * Records the status from a resolver's answer to an interest. Call it before {@link Interests} processes the
      * same answer, because the neighborhood is looked up by the pending request.
      */
@@ -125,7 +161,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         }
     }
 
-    /** Publishes a status that a resolver reports after the world has changed. */
+    /** Publishes a status that a resolver reports after the world has changed or a reference has moved. */
     public void changed(NeighborhoodStatus status) throws UndecodableException {
         loop.assertInLoop();
         try {

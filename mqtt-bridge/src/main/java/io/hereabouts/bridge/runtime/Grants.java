@@ -13,6 +13,9 @@ public interface Grants {
     /** Returns whether the client may learn the size and the members of a neighborhood, and the resolver's hints. */
     boolean mayInspect(NeighborhoodId neighborhood);
 
+    /** Returns whether the client's subscriptions to a neighborhood may follow its moving references. */
+    boolean mayFollowReferences(NeighborhoodId neighborhood);
+
     /** Returns whether the client may receive every message with this topic name through a plain subscription. */
     boolean mayReadTopic(String topic);
 
@@ -20,6 +23,11 @@ public interface Grants {
         return new Grants() {
             @Override
             public boolean mayInspect(NeighborhoodId neighborhood) {
+                return allowed;
+            }
+
+            @Override
+            public boolean mayFollowReferences(NeighborhoodId neighborhood) {
                 return allowed;
             }
 

@@ -6,6 +6,7 @@ import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The view that the session code has of an authenticated MQTT connection. All methods are called on the edge loop. */
@@ -48,10 +49,8 @@ public interface ClientConnection extends Link {
 
     Remote remote();
 
-    /**
-     * Returns whether the security file allows the client to use the constraint's stage filters; true if it has none.
-     */
-    boolean mayUseStageFilters(Constraint constraint);
+    /** Returns the permission that the client lacks for a constraint under the current security file, in words. */
+    Optional<String> missingPermission(Constraint constraint);
 
     /** Returns whether the edge has closed this connection to end its session, because the security file changed. */
     boolean isRevoked();

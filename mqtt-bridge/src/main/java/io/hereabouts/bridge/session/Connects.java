@@ -230,11 +230,12 @@ final class Connects {
         StoredAdmission now = request.identity().admission();
         boolean isSameUser = before != null && now != null && before.getUser().equals(now.getUser());
         if (session.aclDigest.equals(request.identity().aclDigest())) {
-            if (subscriptions.table().ofClient(own.client).stream()
-                    .allMatch(each -> connection.mayUseStageFilters(each.constraint()))) {
+            Optional<String> lost = SessionAuthorizer.lostPermission(
+                    subscriptions.table().ofClient(own.client), connection::missingPermission);
+            if (lost.isEmpty()) {
                 return 0;
             }
-            session.revocation = SessionAuthorizer.STAGE_FILTER_REVOKED;
+            session.revocation = lost.get();
         } else if (session.aclDigest.isEmpty()) {
             session.revocation = "the session began without a security file";
         } else if (now == null) {

@@ -13,16 +13,19 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Acl;
 import io.hereabouts.edgeapi.security.Admission;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>offline sessions whose user's ACL has changed;
  *   <li>sessions with a share name that is now reserved for other clients;
- *   <li>sessions with a stage filter that is no longer granted.
+ *   <li>sessions with a stage filter or a moving entity that is no longer granted.
  * </ul>
  *
  * <p>Sessions are checked when the file changes and when they are restored. This class also sets the
@@ -40,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
 
     static final String ACL_CHANGED = "the client's ACL has changed";
-    static final String STAGE_FILTER_REVOKED = "a stage's filter needs read-world, which the client no longer has";
 
     /** The number of sessions checked in one tick. This takes 20 s for 100,000 sessions, and delays no deliveries. */
     private static final int CHECKS_PER_TICK = 500;
@@ -100,12 +102,13 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     }
 
     /**
-     * Schedules a check of the session if the subscription is shared or has a stage filter, because the security file
+     * Schedules a check of the session if the subscription is shared or needs a permission, because the security file
      * may have changed while the SUBSCRIBE was pending.
      */
     @Override
     public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
         if (subscription.isShared()
+                || subscription.constraint().followsPosition()
                 || NeighborhoodDescriptor.hasFilter(subscription.constraint().descriptor())) {
             checkLater(subscription.client());
         }
@@ -164,6 +167,11 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         }
 
         @Override
+        public boolean mayFollowReferences(NeighborhoodId neighborhood) {
+            return stored != null && access.mayFollowReferences(Admission.of(client, stored), neighborhood);
+        }
+
+        @Override
         public boolean mayReadTopic(String topic) {
             long version = access.version();
             if (stored != null && version != aclVersion) {
@@ -186,6 +194,8 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
             return;
         }
         Admission admission = Admission.of(client, stored);
+        Optional<String> lost =
+                lostPermission(subscriptions.ofClient(client), each -> access.missingPermission(admission, each));
         String reason;
         if (!access.hasSameAcl(admission, stored.getAclDigest())) {
             // A connected client is left to the authenticator, which disconnects it at once with a more specific reason
@@ -197,13 +207,12 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
             reason = ACL_CHANGED;
         } else if (!subscriptions.ofClient(client).stream().allMatch(each -> access.mayJoinGroup(admission, each))) {
             reason = "a share name of the client's subscriptions is now reserved for others";
-        } else if (!subscriptions.ofClient(client).stream()
-                .allMatch(each -> access.mayUseStageFilters(admission, each.constraint()))) {
+        } else if (lost.isPresent()) {
             if (!table.of(client).isConnected() && isInGracePeriod(client)) {
                 checkLater(client);
                 return;
             }
-            reason = STAGE_FILTER_REVOKED;
+            reason = lost.get();
         } else {
             outdatedSince.remove(client);
             return;
@@ -211,6 +220,15 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         if (sessions.revoke(client, reason)) {
             metrics.session("revoked");
         }
+    }
+
+    /** Returns the reason for ending a session if one of its subscriptions needs a permission that is missing. */
+    static Optional<String> lostPermission(
+            List<Subscription> ofSession, Function<Constraint, Optional<String>> missing) {
+        return ofSession.stream()
+                .flatMap(each -> missing.apply(each.constraint()).stream())
+                .findFirst()
+                .map(needed -> needed + ", which the client no longer has");
     }
 
     private boolean isInGracePeriod(String client) {

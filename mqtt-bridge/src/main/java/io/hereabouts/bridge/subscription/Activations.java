@@ -3,12 +3,14 @@ package io.hereabouts.bridge.subscription;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.subscription.PendingSubscription.State;
+import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -49,6 +51,7 @@ public final class Activations implements SessionListener {
     private final Subscriptions subscriptions;
     private final SubscriptionTable table;
     private final ClientTable sessions;
+    private final ReferenceFollowing following;
     private final Map<String, Set<PendingSubscription>> byClient = new HashMap<>();
     private final Deadlines<PendingSubscription> timeouts = new Deadlines<>();
 
@@ -67,6 +70,11 @@ public final class Activations implements SessionListener {
         this.subscriptions = subscriptions;
         this.table = subscriptions.table();
         this.sessions = sessions;
+        this.following = new ReferenceFollowing(interests, table, sessions);
+    }
+
+    ReferenceFollowing following() {
+        return following;
     }
 
     /**
@@ -76,7 +84,7 @@ public final class Activations implements SessionListener {
      * @param outcome is notified when the subscription is ready or refused, possibly during this call
      */
     PendingSubscription begin(Subscription wanted, long now, long timeoutMillis, PendingSubscription.Outcome outcome) {
-        PendingSubscription pending = new PendingSubscription(wanted, timeoutMillis, outcome);
+        PendingSubscription pending = new PendingSubscription(following.adjust(wanted), timeoutMillis, outcome);
         Optional<String> full = reserveMemory(pending);
         byClient.computeIfAbsent(wanted.client(), client -> new LinkedHashSet<>())
                 .add(pending);
@@ -87,9 +95,14 @@ public final class Activations implements SessionListener {
         } else if (!wanted.isRouted()) {
             ready(pending);
         } else {
-            awaitAreas(pending, wanted.constraint().resolvedAreas().entrySet().iterator(), now);
+            request(pending, now);
         }
         return pending;
+    }
+
+    private void request(PendingSubscription pending, long now) {
+        awaitAreas(
+                pending, pending.wanted.constraint().resolvedAreas().entrySet().iterator(), now);
     }
 
     /**
@@ -104,15 +117,18 @@ public final class Activations implements SessionListener {
         Map.Entry<NeighborhoodId, String> area = areas.next();
         table.expectArea(area.getKey(), pending.client());
         await(pending, interests.toResolve(area.getKey()), area.getValue(), now, () -> {
-            if (table.resolvedArea(area.getKey()) == null) {
+            Geofence geofence = Geofence.Resolved.ofCanonical(area.getValue()).orElse(null);
+            // A geofence around an entity is accepted without an area, because the entity may report its position
+            // later.
+            if (table.resolvedArea(area.getKey()) == null && !(geofence instanceof Geofence.AroundEntity)) {
                 refuse(
                         pending,
                         ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                         reasonForClient(
                                 pending,
-                                Geofence.OfEntity.ofCanonical(area.getValue())
-                                        .map(Geofence.OfEntity::refusal)
-                                        .orElse("the resolver has sent no area for the moving stage")));
+                                geofence instanceof Geofence.OfEntity of
+                                        ? of.refusal()
+                                        : "the resolver has sent no area for the moving stage"));
             } else if (table.memory.available(sessions.userOf(pending.client())) < 0) {
                 refuse(pending, ReasonCode.QUOTA_EXCEEDED, EDGE_FULL);
             } else {
@@ -194,7 +210,14 @@ public final class Activations implements SessionListener {
 
             @Override
             public void refused(ReasonCode reasonCode, String reason) {
-                refuse(pending, reasonCode, reasonForClient(pending, reason));
+                Constraint constraint = pending.wanted.constraint();
+                if (MovingReferences.areReportedIn(reason)
+                        && !constraint.descriptor().isEmpty()
+                        && !constraint.followsReferences()) {
+                    followReferences(pending, reasonCode, reason, now);
+                } else {
+                    refuse(pending, reasonCode, reasonForClient(pending, reason));
+                }
             }
         };
         pending.interests.add(interest);
@@ -203,14 +226,41 @@ public final class Activations implements SessionListener {
     }
 
     /**
+     * Begins again with the marked descriptor, after the resolver has refused a neighborhood for its moving reference.
+     * A client that may neither follow nor inspect the neighborhood gets the same answer as for an unknown reference.
+     */
+    private void followReferences(PendingSubscription pending, ReasonCode refusal, String reason, long now) {
+        Verdict obstacle = following.obstacle(pending.wanted).orElse(null);
+        if (obstacle == null) {
+            uncountHandle(pending);
+            pending.interests.forEach(interest -> interests.release(interest, pending.waiter));
+            pending.interests.clear();
+            pending.wanted = pending.wanted.with(pending.wanted.constraint().followingReferences());
+            request(pending, now);
+        } else if (obstacle.code() != ReasonCode.NOT_AUTHORIZED || mayInspectAwaited(pending)) {
+            refuse(pending, obstacle.code(), reason + "; " + obstacle.reason());
+        } else {
+            refuse(pending, refusal, reasonForClient(pending, reason));
+        }
+    }
+
+    /**
      * Returns the reason string for a refusal, or a generic text if the client may not inspect the neighborhood. The
      * resolver's reasons can contain entity ids and counts.
      */
     private String reasonForClient(PendingSubscription pending, String reason) {
-        NeighborhoodId awaited = pending.awaited().neighborhood();
-        return !awaited.hasMembers() || sessions.of(pending.client()).grants().mayInspect(awaited)
+        return mayInspectAwaited(pending)
                 ? reason
                 : "the neighborhood or ENTITY geofence was not resolved; details need the permission read-world";
+    }
+
+    private boolean mayInspectAwaited(PendingSubscription pending) {
+        NeighborhoodId awaited = pending.awaited().neighborhood();
+        Constraint constraint = pending.wanted.constraint();
+        return !awaited.hasMembers()
+                || sessions.of(pending.client())
+                        .grants()
+                        .mayInspect(awaited.equals(constraint.described()) ? constraint.granted() : awaited);
     }
 
     private void activated(PendingSubscription pending) {
@@ -310,11 +360,16 @@ public final class Activations implements SessionListener {
         pending.state = State.DONE;
         byClient.computeIfPresent(pending.client(), (client, all) -> all.remove(pending) && all.isEmpty() ? null : all);
         timeouts.remove(pending);
-        if (pending.hasCountedHandle) {
-            pendingHandles.computeIfPresent(pending.wanted.handle(), (handle, count) -> count == 1 ? null : count - 1);
-        }
+        uncountHandle(pending);
         table.memory.add(sessions.userOf(pending.client()), -pending.reservedBytes);
         long bytes = pending.wanted.bytes();
         pendingBytes.computeIfPresent(pending.client(), (client, all) -> all == bytes ? null : all - bytes);
+    }
+
+    private void uncountHandle(PendingSubscription pending) {
+        if (pending.hasCountedHandle) {
+            pending.hasCountedHandle = false;
+            pendingHandles.computeIfPresent(pending.wanted.handle(), (handle, count) -> count == 1 ? null : count - 1);
+        }
     }
 }

@@ -77,6 +77,9 @@ public final class SubscriptionService {
     private final RetainedSource retained;
     private final RegionChanges regions;
 
+    /** The subscriptions that are being replaced, so that they follow a reference that has lost its geometry. */
+    private final Set<Subscription.Key> startingToFollow = new HashSet<>();
+
     /** The clients whose latest location has not been stored yet, each with the time at which it will be stored. */
     private final Deadlines<String> unstoredLocations = new Deadlines<>();
 
@@ -114,6 +117,7 @@ public final class SubscriptionService {
         loop.every(EdgeLoop.TICK, () -> locations.expire(loop.now()).forEach(table::moved));
         loop.every(Peers.ROUND, this::storeLocations);
         loop.every(EdgeLoop.SWEEP, regions::retry);
+        loop.every(Peers.ROUND, this::followReferences);
         loop.every(EdgeLoop.SWEEP, () -> table.retainAreas(this::needsArea));
         metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", table::size);
         metrics.sampledGauge(loop, "hereabouts.edge.located", locations::size);
@@ -167,15 +171,32 @@ public final class SubscriptionService {
     }
 
     /**
-     * Applies the area that a resolver has sent for an {@code ENTITY} geofence or a moving stage. Must be called on the
+     * Applies the area that a resolver has sent for a geofence or a moving stage. Must be called on the
      * edge loop, before the answer is passed to {@link Interests#resolved}.
      *
-     * @param area null if the entity was deleted or is not an area
+     * @param area null if the geofence's entity was deleted, is not an area, or has no position
      */
     public void resolved(NeighborhoodId neighborhood, @Nullable Area area) {
         loop.assertInLoop();
         if (needsArea(neighborhood)) {
             var unused = regions.follow(table.changed(neighborhood, area));
+        }
+    }
+
+    /**
+     * Records the refusal or the warning that a resolver has sent for a neighborhood, which is empty if all is well.
+     * Must be called on the edge loop.
+     */
+    public void heard(NeighborhoodId neighborhood, String text) {
+        activations.following().heard(neighborhood, text);
+    }
+
+    private void followReferences() {
+        for (Subscription served : activations.following().outdated()) {
+            if (startingToFollow.add(served.key())) {
+                EdgeLoop.watch(replace(served, served.constraint().followingReferences())
+                        .thenRun(() -> startingToFollow.remove(served.key())));
+            }
         }
     }
 

@@ -287,7 +287,7 @@ public final class SubscriptionTable {
         return fence == null || stage == null ? null : new Intersection(fence, stage);
     }
 
-    /** Returns the area that a resolver has sent for a moving stage or an {@code ENTITY} geofence; null if none. */
+    /** Returns the area that a resolver has sent for a moving stage or a geofence; null if none. */
     public @Nullable Area resolvedArea(NeighborhoodId id) {
         return resolvedAreas.get(id);
     }
@@ -299,7 +299,7 @@ public final class SubscriptionTable {
             Location location = locations.of(subscription.client());
             return location == null ? null : circle.at(location);
         }
-        return geofence instanceof Geofence.OfEntity of ? resolvedArea(of.id()) : (Area) geofence;
+        return geofence instanceof Geofence.Resolved of ? resolvedArea(of.id()) : (Area) geofence;
     }
 
     /**
@@ -374,7 +374,7 @@ public final class SubscriptionTable {
         shared.getOrDefault(neighborhood, Set.of()).forEach(each);
         ofResolvedArea.getOrDefault(neighborhood, Set.of()).stream()
                 .filter(subscription -> subscription.neighborhood().isRegion()
-                        && neighborhood.equals(subscription.constraint().moving()))
+                        && neighborhood.equals(subscription.constraint().described()))
                 .forEach(each);
         SubscriptionsByFilter ofHandle = byHandle.get(neighborhood.handle());
         if (ofHandle != null) {

@@ -203,8 +203,8 @@ public final class Subscriptions {
     }
 
     /**
-     * Returns whether the resolver has answered the requests for the areas of the subscription's {@code ENTITY}
-     * geofence and moving stage. True if the subscription has neither.
+     * Returns whether the resolver has answered the requests for the areas of the subscription's geofence and moving
+     * stage. True if the subscription needs no such area.
      */
     public boolean isAreaKnown(Subscription subscription) {
         return missingAreas(subscription).stream().allMatch(interests::isSettled);

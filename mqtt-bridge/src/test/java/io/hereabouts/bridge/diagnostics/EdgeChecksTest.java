@@ -120,7 +120,7 @@ class EdgeChecksTest {
     void shouldWithholdTheAreaOfAnEntityFromACallerWhoMayNotReadTheWorld() {
         Subscription subscription = subscribe("c", "a", 1, Map.of("geofence", "ENTITY (depot)"));
 
-        assertThat(check(subscription, Probe.of(Map.of("location", "POINT (0 0)")), new Disclosure(false, true)))
+        assertThat(check(subscription, Probe.of(Map.of("location", "POINT (0 0)")), new Disclosure(false, true, true)))
                 .contains(new Step(
                         Step.Check.GEOFENCE,
                         Step.Result.UNKNOWN,

@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -186,8 +187,8 @@ final class SimulatedClient {
         }
 
         @Override
-        public boolean mayUseStageFilters(Constraint constraint) {
-            return true;
+        public Optional<String> missingPermission(Constraint constraint) {
+            return Optional.empty();
         }
 
         @Override

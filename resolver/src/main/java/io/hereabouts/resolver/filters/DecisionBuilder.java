@@ -68,7 +68,7 @@ final class DecisionBuilder {
      */
     void accept(Neighborhood n, Request request, Outcome outcome) {
         if (!n.admits(request)) {
-            reply(Reply.refused(request, Refusal.unknownReferences(n.descriptor, n.unknown)));
+            reply(Reply.refused(request, Refusal.unknownReferences(n.descriptor, n.unknown, n.warning)));
             return;
         }
         Interest interest = request.interest();
@@ -117,6 +117,7 @@ final class DecisionBuilder {
         n.digest = filter.digest();
         n.worldVersion = filter.worldVersion();
         n.footprint = filter.footprint();
+        n.positions = filter.positions();
         n.total = filter.total();
         n.unknown = filter.unknown();
         n.warning = filter.warning();

@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -9,6 +10,7 @@ import io.hereabouts.resolver.filters.Neighborhood.State;
 import io.hereabouts.resolver.filters.Neighborhood.Waiting;
 import io.hereabouts.resolver.filters.Reply.Outcome;
 import io.hereabouts.resolver.ownership.InputOffset;
+import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.world.Footprint;
 import io.hereabouts.world.MissingEntities;
 import io.hereabouts.world.UnknownReferences;
@@ -17,6 +19,8 @@ import io.hereabouts.world.filter.SpatialFilter;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -24,13 +28,13 @@ import java.util.function.Function;
  * The state machine that decides what a resolver writes to the Kafka topic {@code filters} for the neighborhoods that
  * it owns. The registry tracks which partitions contain each slice and each interest. It turns every event into a
  * {@link Decision} and does no I/O. The events are joins (an edge requests an interest), leaves (an edge withdraws an
- * interest), finished resolutions and changes of the world model.
+ * interest), finished resolutions, changes of the world model and moves of entities.
  *
  * <p>Invariants:
  *
  * <ul>
  *   <li>At most one resolution of a neighborhood runs at a time. While an edge has an interest in a neighborhood, the
- *       neighborhood is resolved again only if a change of the world model may affect it.
+ *       neighborhood is resolved again only if a change of the world model or a move may affect it.
  *   <li>The joins and leaves of a neighborhood take effect in the order of their arrival.
  *   <li>Every write has a higher epoch version than all earlier writes with the same key.
  *   <li>An interest is written only to partitions that have a slice of its neighborhood, and after that slice.
@@ -54,6 +58,7 @@ final class FilterRegistry {
     private final long epoch;
     private final Neighborhoods neighborhoods;
     private final RefreshQueue refreshes;
+    private final PositionChecks positionChecks;
     private final RestoredNeighborhoods restored;
 
     private long version;
@@ -79,6 +84,7 @@ final class FilterRegistry {
         this.epoch = epoch;
         this.neighborhoods = new Neighborhoods(partitions, lingerMillis);
         this.refreshes = new RefreshQueue(refreshes);
+        this.positionChecks = new PositionChecks(neighborhoods, this.refreshes);
         this.restored = new RestoredNeighborhoods(inventory, neighborhoods, unresolved);
     }
 
@@ -128,8 +134,9 @@ final class FilterRegistry {
             if (n != null
                     && n.state == State.ACTIVE
                     && n.id.hasMembers()
-                    && NeighborhoodDescriptor.isMoving(descriptor)) {
-                // The area of a moving stage is not stored in the slices, so only a resolution can restore it.
+                    && (NeighborhoodDescriptor.isMoving(descriptor) || MovingReferences.isMarked(descriptor))) {
+                // The slices store neither the area of a moving stage nor the positions of moving references, so only a
+                // resolution can restore them.
                 n.state = State.STALE;
             }
             if (restored.isInSync(interest)) {
@@ -261,6 +268,7 @@ final class FilterRegistry {
             refreshes.ended(id);
             n.state = State.ACTIVE;
             builder.install(n, filter);
+            positionChecks.resolved(n, filter, now);
             serve(n, builder);
             if (outdated) {
                 n.state = State.STALE;
@@ -334,6 +342,18 @@ final class FilterRegistry {
     }
 
     /**
+     * Updates the neighborhoods and geofences whose moving entities have moved. Must be called several times a second.
+     *
+     * @param positions returns the recent position of an entity, and must not block
+     */
+    Decision followPositions(Function<EntityId, Optional<Location>> positions, long now) {
+        DecisionBuilder builder = builder();
+        positionChecks.run(positions, now, builder);
+        refresh(now, builder);
+        return builder.decision();
+    }
+
+    /**
      * Handles an interest record or its tombstone that was read from {@code filters}. If a zombie wrote the record, the
      * correct state is written again, because log compaction keeps only the last record of a key.
      */
@@ -400,6 +420,7 @@ final class FilterRegistry {
         for (NeighborhoodId id = refreshes.next(now); id != null; id = refreshes.next(now)) {
             Neighborhood n = neighborhoods.get(id);
             if (n != null && n.state == State.STALE && n.isHeld()) {
+                n.refreshedAt = OptionalLong.of(now);
                 begin(n, builder);
             } else {
                 refreshes.ended(id);
@@ -410,6 +431,7 @@ final class FilterRegistry {
     /** Starts a resolution at once, bypassing the refresh queue, because a request is waiting for the result. */
     private void resolve(Neighborhood n, DecisionBuilder builder) {
         refreshes.remove(n.id);
+        n.refreshedAt = OptionalLong.empty();
         begin(n, builder);
     }
 

@@ -190,11 +190,12 @@ public final class InterestProcessor implements FilterListener {
     }
 
     /**
-     * Deletes slices whose linger time has elapsed, retries failed resolutions, and updates the gauges. Must be called
-     * periodically.
+     * Deletes slices whose linger time has elapsed, retries failed resolutions, follows moving entities, and updates
+     * the gauges. Must be called several times a second.
      */
     public void tick() {
         decide(() -> registry.runTimers(now()));
+        decide(() -> registry.followPositions(resolutions.positions()::ifLoaded, now()));
         metrics.neighborhoods(neighborhoods(), waitingRefreshes());
     }
 

@@ -1,6 +1,7 @@
 package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.world.Footprint;
@@ -14,6 +15,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The mutable state of one neighborhood in the {@link FilterRegistry}. Not thread-safe. */
@@ -71,9 +74,18 @@ final class Neighborhood {
      */
     String warning = "";
 
-    /** The encoded {@linkplain SpatialFilter#area area} of an {@code ENTITY} geofence or a moving stage, or null. */
+    /** The encoded {@linkplain SpatialFilter#area area} of a geofence or a moving stage, or null. */
     @Nullable
     ByteBuffer area;
+    /** The {@linkplain SpatialFilter#positions positions} of moving entities from which the slices were resolved. */
+    Map<EntityId, Optional<Location>> positions = Map.of();
+
+    /** The time for which {@link PositionChecks} has last scheduled a comparison of the positions. */
+    long checkAt = Long.MAX_VALUE;
+
+    /** The time when the running resolution left the refresh queue; empty if a request has started it. */
+    OptionalLong refreshedAt = OptionalLong.empty();
+
     /** The number of consecutive failed resolutions, which determines the backoff before the next attempt. */
     int failures;
     /**

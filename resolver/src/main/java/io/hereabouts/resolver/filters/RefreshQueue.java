@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue of the neighborhoods that must be resolved again because the world model has changed. Only a few of them
- * are resolved at a time, so that new subscriptions do not wait behind the whole queue. A failed resolution is retried
- * with exponential backoff, from 5 s up to 80 s. Not thread-safe.
+ * A FIFO queue of the neighborhoods that must be resolved again because the world model has changed or a reference has
+ * moved. Only a few of them are resolved at a time, so that new subscriptions do not wait behind the whole queue. A
+ * failed resolution is retried with exponential backoff, from 5 s up to 80 s. Not thread-safe.
  */
 final class RefreshQueue {
 

@@ -3,6 +3,7 @@ package io.hereabouts.resolver.filters;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.List;
 
@@ -22,11 +23,19 @@ record Refusal(ReasonCode reasonCode, String reason) {
                         + ", which is in use; change the descriptor");
     }
 
-    static Refusal unknownReferences(String descriptor, List<EntityId> ids) {
+    /**
+     * Returns the refusal for a neighborhood that other edges still use, although references have been left out.
+     *
+     * @param warning the neighborhood's warning, which says whether those references are moving entities
+     */
+    static Refusal unknownReferences(String descriptor, List<EntityId> ids, String warning) {
+        if (MovingReferences.areReportedIn(warning)) {
+            return new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "$.stages: " + warning);
+        }
         String unknown = "unknown entity '" + ids.get(0) + "'";
         return new Refusal(
                 ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
-                Geofence.OfEntity.ofCanonical(descriptor).isPresent()
+                Geofence.Resolved.ofCanonical(descriptor).isPresent()
                         ? "geofence: " + unknown
                         : "$.stages: " + unknown + ", or it has no geometry");
     }

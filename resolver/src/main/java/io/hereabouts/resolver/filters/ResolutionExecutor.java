@@ -4,8 +4,10 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.resolver.filters.Decision.Resolve;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.world.Footprint;
+import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
@@ -31,6 +33,7 @@ public final class ResolutionExecutor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ResolutionExecutor.class);
 
     private final WorldModel world;
+    private final RecentPositions positions;
     private final FilterBuilder filters;
     private final FilterMetrics metrics;
     private final int threads;
@@ -44,9 +47,15 @@ public final class ResolutionExecutor implements AutoCloseable {
      * @param threads the number of resolutions that may run at the same time for one user
      */
     public ResolutionExecutor(
-            WorldModel world, int partitions, int threads, FilterMetrics metrics, ThreadWatchdog watchdog) {
+            WorldModel world,
+            RecentPositions positions,
+            int partitions,
+            int threads,
+            FilterMetrics metrics,
+            ThreadWatchdog watchdog) {
         this.watchdog = watchdog;
         this.world = world;
+        this.positions = positions;
         this.filters = new FilterBuilder(world, partitions);
         this.threads = threads;
         this.metrics = metrics;
@@ -56,6 +65,10 @@ public final class ResolutionExecutor implements AutoCloseable {
             worker.setDaemon(true);
             return worker;
         });
+    }
+
+    RecentPositions positions() {
+        return positions;
     }
 
     WorldModel world() {
@@ -94,10 +107,10 @@ public final class ResolutionExecutor implements AutoCloseable {
      */
     static Footprint footprint(String descriptor) {
         try {
-            Optional<Geofence.OfEntity> geofence = Geofence.OfEntity.ofCanonical(descriptor);
+            Optional<Geofence.Resolved> geofence = Geofence.Resolved.ofCanonical(descriptor);
             return geofence.isPresent()
                     ? new Footprint(Set.of(geofence.get().entity()), List.of())
-                    : Footprint.unknown(DescriptorParser.CANONICAL.parse(descriptor));
+                    : Footprint.unknown(DescriptorParser.CANONICAL.parse(MovingReferences.unmark(descriptor)));
         } catch (InvalidDescriptorException | IllegalArgumentException e) {
             // The footprint is empty, because no change of the world model can make an invalid descriptor valid.
             return new Footprint(Set.of(), List.of());
@@ -113,7 +126,7 @@ public final class ResolutionExecutor implements AutoCloseable {
         String descriptor = resolve.descriptor();
         SpatialFilter filter;
         try {
-            filter = filters.build(descriptor, resolve.unknown());
+            filter = filters.build(descriptor, resolve.unknown(), positions);
         } catch (InvalidDescriptorException e) {
             refuse("invalid", begin, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e, refused);
             return;

@@ -13,6 +13,7 @@ import io.hereabouts.world.Resolution;
 import io.hereabouts.world.WorldChange;
 import io.hereabouts.world.filter.SpatialFilter;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.locationtech.jts.geom.Envelope;
@@ -51,6 +52,7 @@ final class SampleFilters {
                 filter.digest(),
                 List.of(EntityId.of(reference)),
                 filter.footprint(),
+                Map.of(),
                 filter.warning(),
                 null);
     }
@@ -85,6 +87,7 @@ final class SampleFilters {
                         List.of(),
                         footprint(category),
                         List.of(),
+                        Map.of(),
                         List.of()),
                 PARTITIONS);
     }

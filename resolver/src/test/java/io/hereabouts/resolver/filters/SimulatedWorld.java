@@ -134,7 +134,15 @@ final class SimulatedWorld {
     SpatialFilter resolve(NeighborhoodId id, int partitions) {
         List<EntityId> members = members(id);
         return SpatialFilter.of(
-                new Resolution(version(), List.of(members), members, unknown(id), footprint(id), List.of(), List.of()),
+                new Resolution(
+                        version(),
+                        List.of(members),
+                        members,
+                        unknown(id),
+                        footprint(id),
+                        List.of(),
+                        Map.of(),
+                        List.of()),
                 partitions);
     }
 

@@ -12,6 +12,7 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.kafka.Keys;
@@ -19,6 +20,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.feed.EntitiesFeed;
 import io.hereabouts.world.memory.InMemoryWorld;
@@ -26,6 +28,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.cumulative.CumulativeCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -92,8 +95,13 @@ class ThreadFailuresIT {
         epoch.offsets().begin(0, 0);
         NeighborhoodDescriptor zone = TestCity.sensorsIn("zone/0");
         try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
-                ResolutionExecutor resolutions =
-                        new ResolutionExecutor(world, 1, 1, metrics, new ThreadWatchdog(Duration.ofMinutes(1)))) {
+                ResolutionExecutor resolutions = new ResolutionExecutor(
+                        world,
+                        new RecentPositions(new Positions(Duration.ofMinutes(5), Clock.systemUTC()), Duration.ZERO),
+                        1,
+                        1,
+                        metrics,
+                        new ThreadWatchdog(Duration.ofMinutes(1)))) {
             world.apply(ChangeSet.upsert(TestCity.entities(1, 100)));
             FilterWriter closed = new FilterWriter(kafka, TOPICS, metrics);
             closed.close();

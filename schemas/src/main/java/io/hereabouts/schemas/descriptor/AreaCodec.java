@@ -1,6 +1,7 @@
 package io.hereabouts.schemas.descriptor;
 
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.geofence.StageArea;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
@@ -17,12 +18,16 @@ import org.locationtech.jts.io.WKBReader;
 import org.locationtech.jts.io.WKBWriter;
 
 /**
- * Encodes and decodes an area that the resolver sends to an edge: the area of a moving stage, or of an {@code ENTITY}
- * geofence. Stateless.
+ * Encodes and decodes an area that the resolver sends to an edge: the area of a moving stage, or of a geofence that
+ * names an entity. Stateless.
  *
- * <p>The encoding is the length of a descriptor in four bytes, the descriptor in UTF-8, and a geometry in WKB. For a
- * moving stage, the geometry is the collection of the stage's references. For an {@code ENTITY} geofence, the
- * descriptor is empty and the geometry is the entity's polygons.
+ * <p>The encoding is the length of a text in four bytes, the text in UTF-8, and a geometry in WKB:
+ *
+ * <ul>
+ *   <li>for a moving stage, the descriptor and the collection of the stage's references;
+ *   <li>for an {@code ENTITY} geofence, an empty text and the entity's polygons;
+ *   <li>for {@code AROUND (id, metres)}, the geofence and the entity's geometry or position.
+ * </ul>
  */
 public final class AreaCodec {
 
@@ -31,6 +36,11 @@ public final class AreaCodec {
     /** Encodes the area of an {@code ENTITY} geofence. */
     public static ByteBuffer write(Polygons area) {
         return write("", area.geometry());
+    }
+
+    /** Encodes the area of a geofence around an entity that is at this geometry. */
+    public static ByteBuffer write(Geofence.AroundEntity geofence, Geometry place) {
+        return write(geofence.canonicalText(), place);
     }
 
     /** Encodes the area of a descriptor's moving stage, given the geometries of that stage's references. */
@@ -69,8 +79,15 @@ public final class AreaCodec {
             if (length == 0) {
                 return new Polygons(geometry);
             }
+            String definition = new String(text, StandardCharsets.UTF_8);
+            if (Geofence.Resolved.ofCanonical(definition).orElse(null) instanceof Geofence.AroundEntity around) {
+                if (geometry.isEmpty()) {
+                    throw new IllegalArgumentException("has no geometry");
+                }
+                return around.at(geometry);
+            }
             Stage stage = DescriptorParser.CANONICAL
-                    .parse(new String(text, StandardCharsets.UTF_8))
+                    .parse(definition)
                     .movingStage()
                     .orElseThrow(() -> new IllegalArgumentException("has no moving stage"));
             return new StageArea(

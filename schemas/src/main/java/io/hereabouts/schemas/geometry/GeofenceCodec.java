@@ -77,7 +77,8 @@ public final class GeofenceCodec {
 
     /**
      * Parses a geofence of any length. The accepted forms are polygons in WKT or GeoJSON, {@code CIRCLE (lon lat,
-     * metres)}, {@code ENVELOPE (west, east, north, south)}, {@code AROUND (metres)} and {@code ENTITY (id)}.
+     * metres)}, {@code ENVELOPE (west, east, north, south)}, {@code AROUND (metres)},
+     * {@code AROUND (id, metres)} and {@code ENTITY (id)}.
      */
     public static Geofence read(String text) {
         String bare = text.strip();
@@ -86,7 +87,7 @@ public final class GeofenceCodec {
             if (FORM.matcher(bare).lookingAt()) {
                 throw new IllegalArgumentException(
                         "expected CIRCLE (lon lat, meters), ENVELOPE (west, east, north, south),"
-                                + " AROUND (meters) or ENTITY (id), and nothing after it");
+                                + " AROUND (meters), AROUND (id, meters) or ENTITY (id), and nothing after it");
             }
             return new Polygons(GeometryRules.canonical(geometry(bare)));
         }
@@ -97,9 +98,25 @@ public final class GeofenceCodec {
                 yield new Circle(new Location(numbers[0], numbers[1]), numbers[2]);
             }
             case "ENVELOPE" -> envelope(numbers(arguments, "ENVELOPE (west, east, north, south)", 1, 1, 1, 1));
-            case "AROUND" -> new Geofence.Around(numbers(arguments, "AROUND (meters)", 1)[0]);
+            case "AROUND" -> around(arguments);
             default -> new Geofence.OfEntity(EntityId.of(arguments));
         };
+    }
+
+    /** Parses the arguments of {@code AROUND}. The radius follows the last comma, because an id may contain commas. */
+    private static Geofence around(String arguments) {
+        int comma = arguments.lastIndexOf(',');
+        double metres = numbers(arguments.substring(comma + 1), "AROUND (meters) or AROUND (id, meters)", 1)[0];
+        if (comma < 0) {
+            return new Geofence.Around(metres);
+        }
+        EntityId entity = EntityId.of(arguments.substring(0, comma).strip());
+        String[] words = SPACES.split(entity.value(), -1);
+        if (words.length == 2 && Stream.of(words).allMatch(Decimals::isDecimal)) {
+            throw new IllegalArgumentException(
+                    "expected AROUND (id, meters); for a circle around a fixed point, use CIRCLE (lon lat, meters)");
+        }
+        return new Geofence.AroundEntity(entity, metres);
     }
 
     /**
@@ -114,8 +131,8 @@ public final class GeofenceCodec {
         if (geofence instanceof Geofence.Around around) {
             return "AROUND (" + Decimals.format(around.metres()) + ")";
         }
-        return geofence instanceof Geofence.OfEntity entity
-                ? entity.canonicalText()
+        return geofence instanceof Geofence.Resolved resolved
+                ? resolved.canonicalText()
                 : GeometryCodec.writeWkt(((Polygons) geofence).geometry());
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
@@ -27,6 +28,7 @@ class GeofenceCodecTest {
             "ENVELOPE (170, -170, 10, -10)",
             "ENVELOPE (-180, 180, 90, -90)",
             "AROUND (500)",
+            "AROUND (bus/7, 500)",
             "ENTITY (zone/1)",
             "POLYGON ((0 0, 4 0, 4 4, 0 4, 0 0), (1 1, 2 1, 2 2, 1 1))",
             "MULTIPOLYGON (((179 0, -179 0, -179 1, 179 0)), ((5 5, 6 5, 6 6, 5 5)))",
@@ -68,6 +70,11 @@ class GeofenceCodecTest {
         CIRCLE (13.4, 52.5, 500)             | expected CIRCLE (lon lat, meters)
         CIRCLE (52.5 113.4, 500)             | is outside
         AROUND (-1)                          | not negative
+        AROUND (bus/7)                       | expected AROUND (meters) or AROUND (id, meters)
+        AROUND (bus/7, -1)                   | not negative
+        AROUND (bus/7, 1e999)                | finite
+        AROUND (, 5)                         | empty
+        AROUND (13.4 52.5, 500)              | use CIRCLE
         AROUND (1e999)                       | finite
         ENVELOPE (1, 2, 3, 4)                | north > south
         ENTITY ()                            | empty
@@ -80,6 +87,16 @@ class GeofenceCodecTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GeofenceCodec.readSent(fence))
                 .withMessageContaining(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bus/7", "7", "a, b", "stop (north), 5", ")"})
+    void shouldTakeEverythingBeforeTheLastCommaAsTheEntityOfAround(String id) {
+        var expected = new Geofence.AroundEntity(EntityId.of(id), 500);
+
+        assertThat(GeofenceCodec.readSent("around( " + id + " ,5e2)")).isEqualTo(expected);
+        assertThat(GeofenceCodec.read(GeofenceCodec.write(expected))).isEqualTo(expected);
+        assertThat(Geofence.Resolved.ofCanonical(expected.canonicalText())).hasValue(expected);
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Region;
+import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.testkit.fuzz.InputLimits;
 import java.time.Duration;
@@ -36,6 +37,8 @@ class GeofenceFuzzTest {
                                 "CIRCLE (0 90, 446000)",
                                 "ENVELOPE (179, -179, 1, -1)",
                                 "AROUND (5)",
+                                "AROUND (bus (7), 1, 1e300)",
+                                "AROUND (" + ", ".repeat(16_000) + "5)",
                                 "ENTITY (zone/1)",
                                 "SRID=4326;MULTIPOLYGON Z(((0 0 1,1 0 1,1 1 1,0 0 1)),EMPTY)",
                                 "POLYGON((-180 80,0 70,180 80,180 90,-180 90,-180 80))",
@@ -70,7 +73,11 @@ class GeofenceFuzzTest {
     }
 
     private static void use(Geofence sent) {
-        if (GeofenceCodec.read(GeofenceCodec.write(sent)) instanceof Area area) {
+        Geofence stored = GeofenceCodec.read(GeofenceCodec.write(sent));
+        if (stored instanceof Geofence.AroundEntity around) {
+            stored = AreaCodec.read(AreaCodec.write(around, TRACK.get(2).point()));
+        }
+        if (stored instanceof Area area) {
             Region.of(area);
             WorkBudget budget = WorkBudget.forOneLocation();
             try {

@@ -164,6 +164,8 @@ class FieldEdgeIT {
                 .isEqualTo(0x83);
         assertThat(subscribe(sensor, "zone", "geofence", "ENTITY (zone/1)").code())
                 .isEqualTo(0x83);
+        assertThat(subscribe(sensor, "zone", "geofence", "AROUND (bus/7, 500)").reason())
+                .endsWith("or for AROUND with an entity");
         assertThat(office.payloads()).isEmpty();
 
         radio.restore();

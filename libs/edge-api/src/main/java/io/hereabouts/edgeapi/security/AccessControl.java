@@ -2,6 +2,7 @@ package io.hereabouts.edgeapi.security;
 
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.ops.DaemonThreads;
@@ -203,14 +204,31 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Returns whether a client may use the stage filters in a constraint's neighborhood; true if there are none. The
-     * client must be allowed to {@linkplain #mayInspect inspect} the neighborhood, because the messages that pass a
-     * stage filter reveal the properties of their entities. This rule is not part of the {@link Acl}, so that granting
-     * {@code read-world} ends no session.
+     * Returns whether a client's subscription to a neighborhood may follow the neighborhood's moving references. The
+     * client needs the permission {@code read-state}, or a subscribe grant that names the neighborhood.
      */
-    public boolean mayUseStageFilters(Admission admission, Constraint constraint) {
-        return !NeighborhoodDescriptor.hasFilter(constraint.descriptor())
-                || mayInspect(admission, constraint.described());
+    public boolean mayFollowReferences(Admission admission, NeighborhoodId neighborhood) {
+        return file.content().has(admission, Permission.READ_STATE)
+                || file.content().names(admission, neighborhood);
+    }
+
+    /**
+     * Returns the part of a constraint for which a client lacks a permission, as in "a stage's filter needs
+     * read-world"; empty if it lacks none. The messages that pass a stage filter reveal the properties of their
+     * entities, and those near a moving entity reveal its position. These rules are not part of the {@link Acl}, so
+     * that granting a permission ends no session.
+     */
+    public Optional<String> missingPermission(Admission admission, Constraint constraint) {
+        if (NeighborhoodDescriptor.hasFilter(constraint.descriptor()) && !mayInspect(admission, constraint.granted())) {
+            return Optional.of("a stage's filter needs read-world, or a grant that names the neighborhood");
+        }
+        if (constraint.geofence() instanceof Geofence.AroundEntity
+                && !file.content().has(admission, Permission.READ_STATE)) {
+            return Optional.of("a geofence around an entity needs read-state");
+        }
+        return constraint.followsReferences() && !mayFollowReferences(admission, constraint.granted())
+                ? Optional.of("a moving reference needs read-state, or a grant that names the neighborhood")
+                : Optional.empty();
     }
 
     List<Role> roles(Admission admission) {

@@ -9,7 +9,10 @@ public enum Permission {
     READ_WORLD,
     /** Allows adding, replacing and deleting entities. */
     WRITE_WORLD,
-    /** Allows reading the latest state of all entities, with locations and payloads, whatever the topic ACLs say. */
+    /**
+     * Allows reading the latest state of all entities, with locations and payloads, whatever the topic ACLs say. Also
+     * allows subscriptions that follow a moving entity.
+     */
     READ_STATE,
     /**
      * Allows inspecting edges, routers and clients, disconnecting clients, ending sessions, deleting state, and reading

@@ -84,11 +84,19 @@ record Policy(
 
     /** Returns whether a client may learn about a neighborhood; see {@link AccessControl#mayInspect}. */
     boolean mayInspect(Admission admission, NeighborhoodId neighborhood) {
+        return has(admission, Permission.READ_WORLD) || names(admission, neighborhood);
+    }
+
+    boolean has(Admission admission, Permission permission) {
+        return rolesOf(admission).anyMatch(role -> role.permissions().contains(permission));
+    }
+
+    /** Returns whether one of the client's subscribe grants names the neighborhood. */
+    boolean names(Admission admission, NeighborhoodId neighborhood) {
         return rolesOf(admission)
-                .anyMatch(role -> role.permissions().contains(Permission.READ_WORLD)
-                        || role.subscribe().stream()
-                                .anyMatch(grant -> grant.within() instanceof SubscribeScope.Some some
-                                        && some.neighborhoods().contains(neighborhood)));
+                .flatMap(role -> role.subscribe().stream())
+                .anyMatch(grant -> grant.within() instanceof SubscribeScope.Some some
+                        && some.neighborhoods().contains(neighborhood));
     }
 
     /** Returns whether a client may use a share name with a topic filter; see {@link AccessControl#mayJoinGroup}. */

@@ -38,6 +38,9 @@ final class AreaName {
         if (geofence instanceof Geofence.OfEntity of) {
             return of.entity().value();
         }
+        if (geofence instanceof Geofence.AroundEntity around) {
+            return "around(" + around.entity() + "," + rounded(around.metres()) + ")";
+        }
         if (geofence instanceof Circle circle) {
             return shape("circle", circle.center().lon(), circle.center().lat(), circle.metres());
         }
@@ -72,8 +75,10 @@ final class AreaName {
     }
 
     private static String shape(String kind, double... numbers) {
-        return DoubleStream.of(numbers)
-                .mapToObj(number -> Decimals.format(Math.round(number * PRECISION) / PRECISION))
-                .collect(Collectors.joining(",", kind + "(", ")"));
+        return DoubleStream.of(numbers).mapToObj(AreaName::rounded).collect(Collectors.joining(",", kind + "(", ")"));
+    }
+
+    private static String rounded(double number) {
+        return Decimals.format(Math.round(number * PRECISION) / PRECISION);
     }
 }

@@ -9,6 +9,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.avro.NameKind;
+import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -53,7 +54,8 @@ public sealed interface Constraint {
     /**
      * A constraint whose only condition is that the entity is in a neighborhood. Routers test that without the edge.
      */
-    record InNeighborhood(Name id, NeighborhoodId neighborhood, String descriptor) implements Named {}
+    record InNeighborhood(Name id, NeighborhoodId neighborhood, String descriptor, @Nullable NeighborhoodId unmarked)
+            implements Named {}
 
     /**
      * A constraint with at least one condition that only the edge can test: a geofence, a moving stage, a content
@@ -71,7 +73,8 @@ public sealed interface Constraint {
             @Nullable Detection detection,
             @Nullable NeighborhoodId moving,
             String digest,
-            String areaName)
+            String areaName,
+            @Nullable NeighborhoodId unmarked)
             implements Named {
 
         @Override
@@ -81,7 +84,7 @@ public sealed interface Constraint {
 
         TestedAtEdge with(Name name, NeighborhoodId routedBy) {
             return new TestedAtEdge(
-                    name, routedBy, descriptor, geofence, contentFilter, detection, moving, digest, areaName);
+                    name, routedBy, descriptor, geofence, contentFilter, detection, moving, digest, areaName, unmarked);
         }
     }
 
@@ -106,19 +109,21 @@ public sealed interface Constraint {
      *
      * @param id null to derive the name from a hash of the conditions
      * @param neighborhood the neighborhood or region by which routers select publications
-     * @param descriptor the neighborhood descriptor in canonical form; empty if there is none
+     * @param resolved the {@link #resolvedDescriptor}; empty if there is no neighborhood
      */
     static Named of(
             @Nullable Name id,
             NeighborhoodId neighborhood,
-            String descriptor,
+            String resolved,
             @Nullable Geofence geofence,
             @Nullable ContentFilter filter,
             @Nullable Detection detection) {
+        String descriptor = MovingReferences.unmark(resolved);
+        NeighborhoodId unmarked = MovingReferences.isMarked(resolved) ? NeighborhoodId.ofCanonical(descriptor) : null;
         NeighborhoodId moving =
-                NeighborhoodDescriptor.isMoving(descriptor) ? NeighborhoodId.ofCanonical(descriptor) : null;
+                NeighborhoodDescriptor.isMoving(descriptor) ? NeighborhoodId.ofCanonical(resolved) : null;
         NeighborhoodId digest = geofence == null && filter == null && detection == null
-                ? moving
+                ? (moving == null || unmarked == null ? moving : unmarked)
                 : NeighborhoodId.ofCanonical(descriptor + "\0" + (geofence == null ? "" : GeofenceCodec.write(geofence))
                         + "\0" + (filter == null ? "" : filter.expression())
                         + (detection == null ? "" : "\0" + detection.canonicalText()));
@@ -129,11 +134,20 @@ public sealed interface Constraint {
         if (digest != null) {
             String areaName = detection == null ? "" : AreaName.of(geofence, descriptor);
             return new TestedAtEdge(
-                    name, neighborhood, descriptor, geofence, filter, detection, moving, digest.value(), areaName);
+                    name,
+                    neighborhood,
+                    descriptor,
+                    geofence,
+                    filter,
+                    detection,
+                    moving,
+                    digest.value(),
+                    areaName,
+                    unmarked);
         }
         return neighborhood.equals(Region.NOWHERE.id())
                 ? new Suspended(name)
-                : new InNeighborhood(name, neighborhood, descriptor);
+                : new InNeighborhood(name, neighborhood, descriptor, unmarked);
     }
 
     /**
@@ -145,6 +159,61 @@ public sealed interface Constraint {
     /** Returns the neighborhood descriptor in canonical form; empty if there is none. */
     default String descriptor() {
         return "";
+    }
+
+    /**
+     * Returns the id of the {@link #descriptor} if the constraint follows the descriptor's {@link MovingReferences},
+     * otherwise null. The constraint's other neighborhood ids are then those of the marked descriptor.
+     */
+    default @Nullable NeighborhoodId unmarked() {
+        return null;
+    }
+
+    default boolean followsReferences() {
+        return unmarked() != null;
+    }
+
+    /** Returns the text from which a resolver computes the neighborhood: the descriptor, marked if necessary. */
+    default String resolvedDescriptor() {
+        return followsReferences() ? MovingReferences.mark(descriptor()) : descriptor();
+    }
+
+    /**
+     * Returns a constraint with the same name and conditions that follows the moving references of its descriptor. The
+     * constraint must have a descriptor.
+     */
+    default Constraint followingReferences() {
+        NeighborhoodId marked = NeighborhoodId.ofCanonical(MovingReferences.mark(descriptor()));
+        NeighborhoodId routedBy = neighborhood().hasMembers() ? marked : neighborhood();
+        return this instanceof TestedAtEdge tested
+                ? new TestedAtEdge(
+                        tested.id(),
+                        routedBy,
+                        descriptor(),
+                        geofence(),
+                        contentFilter(),
+                        detection(),
+                        moving() == null ? null : marked,
+                        tested.digest(),
+                        tested.areaName(),
+                        granted())
+                : new InNeighborhood(((Named) this).id(), routedBy, descriptor(), granted());
+    }
+
+    /** Returns whether the messages that pass the constraint can reveal where a moving entity is. */
+    default boolean followsPosition() {
+        return followsReferences() || geofence() instanceof Geofence.AroundEntity;
+    }
+
+    /** Returns why the constraint cannot belong to a shared subscription; empty if it can. */
+    default Optional<String> whyNotShareable() {
+        if (geofence() instanceof Geofence.Around) {
+            return Optional.of("AROUND follows one client, and cannot be shared");
+        }
+        // A client that joined the group by its internal name would find the entity from the messages that it misses.
+        return geofence() instanceof Geofence.AroundEntity && !descriptor().isEmpty()
+                ? Optional.of("AROUND with an entity can be shared only without a neighborhood")
+                : Optional.empty();
     }
 
     default @Nullable Geofence geofence() {
@@ -237,9 +306,19 @@ public sealed interface Constraint {
         return geofence() != null || moving() != null;
     }
 
-    /** Returns the id of the neighborhood whose status messages the subscriber receives. */
+    /**
+     * Returns the id of the neighborhood whose status messages the subscriber receives. Without a descriptor, a
+     * geofence around an entity has a status too, which says whether the entity has a position.
+     */
     default NeighborhoodId described() {
-        return Objects.requireNonNullElse(moving(), neighborhood());
+        return descriptor().isEmpty() && geofence() instanceof Geofence.AroundEntity around
+                ? around.id()
+                : Objects.requireNonNullElse(moving(), neighborhood());
+    }
+
+    /** Returns the id by which a grant in the security file names the {@linkplain #described neighborhood}. */
+    default NeighborhoodId granted() {
+        return Objects.requireNonNullElse(unmarked(), described());
     }
 
     /**
@@ -247,20 +326,20 @@ public sealed interface Constraint {
      * region and for {@code *}, which need no resolving.
      */
     default String routedDescriptor() {
-        return neighborhood().hasMembers() ? descriptor() : "";
+        return neighborhood().hasMembers() ? resolvedDescriptor() : "";
     }
 
     /**
-     * Returns the ids and descriptors of the areas that the edge must obtain from a resolver: the area of an
-     * {@code ENTITY} geofence, and the area of a moving stage.
+     * Returns the ids and descriptors of the areas that the edge must obtain from a resolver: the area of a
+     * geofence that names an entity, and the area of a moving stage.
      */
     default Map<NeighborhoodId, String> resolvedAreas() {
-        if (geofence() instanceof Geofence.OfEntity of) {
+        if (geofence() instanceof Geofence.Resolved of) {
             return moving() == null
                     ? Map.of(of.id(), of.canonicalText())
-                    : Map.of(of.id(), of.canonicalText(), moving(), descriptor());
+                    : Map.of(of.id(), of.canonicalText(), moving(), resolvedDescriptor());
         }
-        return moving() == null ? Map.of() : Map.of(moving(), descriptor());
+        return moving() == null ? Map.of() : Map.of(moving(), resolvedDescriptor());
     }
 
     /** Returns whether both constraints set the same conditions, even if their names or regions differ. */
@@ -268,10 +347,12 @@ public sealed interface Constraint {
         if (this instanceof TestedAtEdge tested) {
             return other instanceof TestedAtEdge otherTested && tested.digest().equals(otherTested.digest());
         }
-        return !(other instanceof TestedAtEdge) && neighborhood().equals(other.neighborhood());
+        return !(other instanceof TestedAtEdge) && granted().equals(other.granted());
     }
 
-    /** Returns whether the constraint's area moves with the subscriber, or changes with the world model. */
+    /**
+     * Returns whether the constraint's area moves with the subscriber or an entity, or changes with the world model.
+     */
     default boolean hasChangingArea() {
         return moving() != null || (geofence() != null && !(geofence() instanceof Area));
     }
@@ -280,6 +361,6 @@ public sealed interface Constraint {
     default Constraint named(Name other) {
         return this instanceof TestedAtEdge tested
                 ? tested.with(other, neighborhood())
-                : of(other, neighborhood(), descriptor(), null, null, null);
+                : of(other, neighborhood(), resolvedDescriptor(), null, null, null);
     }
 }

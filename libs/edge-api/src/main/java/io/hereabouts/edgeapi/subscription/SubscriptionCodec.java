@@ -35,7 +35,7 @@ public final class SubscriptionCodec {
                 subscription.filter().text(),
                 subscription.name().orElse(""),
                 subscription.neighborhood().value(),
-                constraint.descriptor(),
+                constraint.resolvedDescriptor(),
                 constraint instanceof Constraint.Named named ? named.id().kind() : NameKind.NEIGHBORHOOD_ID,
                 constraint.geofence() == null ? "" : GeofenceCodec.write(constraint.geofence()),
                 constraint.contentFilter() == null

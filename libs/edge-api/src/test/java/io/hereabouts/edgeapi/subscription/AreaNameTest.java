@@ -24,6 +24,7 @@ class AreaNameTest {
             delimiter = '|',
             textBlock =
                     """
+        AROUND (bus/7, 500)               | around(bus/7,500)
         ENTITY (site/depot)               | site/depot
         CIRCLE (13.4000001 52.5, 300)     | circle(13.4,52.5,300)
         AROUND (500)                      | around(500)

@@ -1,14 +1,21 @@
 package io.hereabouts.model.geofence;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.neighborhood.Quantifier;
+import io.hereabouts.model.neighborhood.Relation;
+import io.hereabouts.model.text.Decimals;
+import java.util.List;
 import java.util.Optional;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.Point;
 
 /**
  * An area in which a publisher or a subscriber must be. It is a fixed {@link Area}, a circle that moves with the client
- * ({@link Around}), or the geometry of a physical entity ({@link OfEntity}). Immutable.
+ * ({@link Around}), or an area that follows an entity ({@link Resolved}). Immutable.
  */
-public sealed interface Geofence permits Area, Geofence.Around, Geofence.OfEntity {
+public sealed interface Geofence permits Area, Geofence.Around, Geofence.Resolved {
 
     /**
      * A circle around the client's current location.
@@ -27,12 +34,39 @@ public sealed interface Geofence permits Area, Geofence.Around, Geofence.OfEntit
     }
 
     /**
-     * A geofence whose area is the current geometry of a physical entity in the world model. An edge requests that
-     * geometry from the resolver as if it were a neighborhood without members.
-     *
-     * @param id the neighborhood id under which the edge requests the geometry
+     * A geofence whose area depends on an entity. An edge requests that area from the resolver as if it were a
+     * neighborhood without members, and the resolver sends the area again whenever it changes.
      */
-    record OfEntity(EntityId entity, NeighborhoodId id) implements Geofence {
+    sealed interface Resolved extends Geofence {
+
+        EntityId entity();
+
+        /** Returns the neighborhood id under which an edge requests the area. */
+        NeighborhoodId id();
+
+        /** Returns the text that an edge sends in place of a descriptor to request the area. */
+        String canonicalText();
+
+        /** Parses a {@link #canonicalText}. Returns empty for any other text, such as a descriptor. */
+        static Optional<Resolved> ofCanonical(String text) {
+            if (!text.endsWith(")")) {
+                return Optional.empty();
+            }
+            int end = text.length() - 1;
+            if (text.startsWith(OfEntity.PREFIX)) {
+                return Optional.of(new OfEntity(EntityId.of(text.substring(OfEntity.PREFIX.length(), end))));
+            }
+            int comma = text.lastIndexOf(", ");
+            return text.startsWith(AroundEntity.PREFIX) && comma >= 0
+                    ? Optional.of(new AroundEntity(
+                            EntityId.of(text.substring(AroundEntity.PREFIX.length(), comma)),
+                            Decimals.parse(text.substring(comma + 2, end))))
+                    : Optional.empty();
+        }
+    }
+
+    /** The geofence {@code ENTITY (id)}: the current geometry of a physical entity in the world model. */
+    record OfEntity(EntityId entity, NeighborhoodId id) implements Resolved {
 
         private static final String PREFIX = "ENTITY (";
 
@@ -45,22 +79,56 @@ public sealed interface Geofence permits Area, Geofence.Around, Geofence.OfEntit
             return "geofence: entity '" + entity + "' is unknown or not an area";
         }
 
-        /** Parses a {@link #canonicalText}. Returns empty for any other text, such as a descriptor. */
-        public static Optional<OfEntity> ofCanonical(String text) {
-            return text.startsWith(PREFIX) && text.endsWith(")")
-                    ? Optional.of(new OfEntity(EntityId.of(text.substring(PREFIX.length(), text.length() - 1))))
-                    : Optional.empty();
-        }
-
-        /**
-         * Returns the text that an edge sends in place of a descriptor to request the geometry: {@code ENTITY (id)}.
-         */
+        @Override
         public String canonicalText() {
             return text(entity);
         }
 
         private static String text(EntityId entity) {
             return PREFIX + entity.value() + ")";
+        }
+    }
+
+    /**
+     * The geofence {@code AROUND (id, metres)}: everything within a distance of an entity. The entity is at its
+     * geometry in the world model, or else at its recent position. If it has neither, the geofence contains nothing.
+     *
+     * @param metres the distance; finite and not negative
+     */
+    record AroundEntity(EntityId entity, double metres, NeighborhoodId id) implements Resolved {
+
+        private static final String PREFIX = "AROUND (";
+
+        public AroundEntity(EntityId entity, double metres) {
+            this(entity, metres, NeighborhoodId.ofCanonical(text(entity, metres)));
+        }
+
+        /** Returns the area while the entity is at this geometry, which must be valid and not empty. */
+        public Area at(Geometry place) {
+            return place instanceof Point point
+                    ? new Circle(new Location(point.getX(), point.getY()), metres)
+                    : new StageArea(condition(), Quantifier.ANY, List.of(place));
+        }
+
+        /** Returns the condition that a geometry in this geofence satisfies with the entity as its reference. */
+        public Condition condition() {
+            return new Condition.Related(Relation.DWITHIN, metres, null);
+        }
+
+        /** Returns the warning for a subscriber while the entity has neither a geometry nor a recent position. */
+        public String warning() {
+            return "entity '" + entity
+                    + "' has no recent position, so the geofence contains nothing until it reports one";
+        }
+
+        @Override
+        public String canonicalText() {
+            return text(entity, metres);
+        }
+
+        private static String text(EntityId entity, double metres) {
+            Circle.checkRadius(metres);
+            return PREFIX + entity.value() + ", " + Decimals.format(metres) + ")";
         }
     }
 }

@@ -12,6 +12,7 @@ import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.schemas.expression.EntityFilter;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.UnknownCategory;
 import io.hereabouts.world.UnknownReferences;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -46,12 +48,14 @@ public final class Membership {
 
     private final WorldModel world;
     private final NeighborhoodDescriptor descriptor;
+    private final PositionSource positions;
     private final WorkBudget budget =
             WorkBudget.UNLIMITED.limitedTo(MAX_STEPS, "the explanation exceeds the work limit");
     private @Nullable Resolution resolution;
 
-    public Membership(WorldModel world, NeighborhoodDescriptor descriptor) {
+    public Membership(WorldModel world, NeighborhoodDescriptor descriptor, PositionSource positions) {
         this.world = world;
+        this.positions = positions;
         this.descriptor = descriptor;
     }
 
@@ -161,7 +165,8 @@ public final class Membership {
     private String whyNoReferences(int index) throws UnresolvableException, WorldUnavailableException {
         Stage stage = stage(index);
         if (stage.from().isEmpty()) {
-            return "the world model has no geometry for " + list(stage.named());
+            return "the world model has no geometry for " + list(stage.named())
+                    + (positions instanceof PositionSource.None ? "" : ", and no recent position is known");
         }
         int earlier = stage.from().get(0);
         Stage empty = stage(earlier);
@@ -193,17 +198,20 @@ public final class Membership {
     private List<Comparison.Target> references(int index) throws UnresolvableException, WorldUnavailableException {
         Stage stage = stage(index);
         Map<EntityId, Comparison.Target> entities = new HashMap<>();
-        world.entities(stage.named(), entity -> {
-            if (entity.hasGeometry()) {
-                entities.put(entity.id(), target(entity, null));
-            }
-        });
+        List<PhysicalEntity> named = new ArrayList<>();
+        world.entities(stage.named(), named::add);
+        for (PhysicalEntity entity : named) {
+            Optional<Geometry> place = entity.hasGeometry()
+                    ? Optional.of(entity.geometry())
+                    : positions.of(entity.id()).map(Location::point);
+            place.ifPresent(geometry -> entities.put(entity.id(), target(entity, geometry, null)));
+        }
         for (int earlier : stage.from()) {
             List<EntityId> ids = resolution().stages().get(earlier).stream()
                     .filter(id -> !entities.containsKey(id))
                     .toList();
             budget.spend(100L * ids.size());
-            world.entities(ids, entity -> entities.put(entity.id(), target(entity, earlier)));
+            world.entities(ids, entity -> entities.put(entity.id(), target(entity, entity.geometry(), earlier)));
         }
         List<Comparison.Target> references = new ArrayList<>(entities.values());
         references.sort(Comparator.comparing(reference -> Objects.requireNonNull(reference.id())));
@@ -215,7 +223,7 @@ public final class Membership {
         return references;
     }
 
-    private Comparison.Target target(PhysicalEntity entity, @Nullable Integer foundBy) {
+    private Comparison.Target target(PhysicalEntity entity, Geometry place, @Nullable Integer foundBy) {
         String category = entity.categories().stream()
                 .filter(own ->
                         foundBy == null || stage(foundBy).categories().stream().anyMatch(wanted -> wanted.selects(own)))
@@ -223,16 +231,12 @@ public final class Membership {
                 .map(Category::path)
                 .orElse("entity");
         return new Comparison.Target(
-                entity.geometry(),
-                entity.id(),
-                entity.properties().displayName().orElse(null),
-                category,
-                foundBy);
+                place, entity.id(), entity.properties().displayName().orElse(null), category, foundBy);
     }
 
     private Resolution resolution() throws UnresolvableException, WorldUnavailableException {
         if (resolution == null) {
-            resolution = world.resolve(descriptor, UnknownReferences.LEAVE_OUT);
+            resolution = world.resolve(descriptor, UnknownReferences.LEAVE_OUT, positions);
         }
         return resolution;
     }

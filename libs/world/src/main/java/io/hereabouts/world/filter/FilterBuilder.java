@@ -3,13 +3,16 @@ package io.hereabouts.world.filter;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.world.CategoryWarning;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.UnknownReferences;
 import io.hereabouts.world.UnresolvableException;
@@ -17,6 +20,7 @@ import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
@@ -24,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A builder of the spatial filter for a neighborhood, or for a geofence of the form {@code ENTITY (id)}. This class
+ * A builder of the spatial filter for a neighborhood, or for a geofence that names an entity. This class
  * decides which subscriptions are refused because of the world model. Tools that check a subscription use it too, so
  * that they reach the same result as a resolver. Thread-safe.
  */
@@ -49,6 +53,8 @@ public final class FilterBuilder {
         }
     }
 
+    private static final PositionSource NOT_FOLLOWED = new PositionSource.None(MovingReferences.NOT_FOLLOWED);
+
     private final WorldModel world;
     private final int partitions;
 
@@ -63,9 +69,9 @@ public final class FilterBuilder {
     }
 
     /** Resolves a neighborhood, and throws if a resolver would refuse a new subscription to it. */
-    public Resolution check(NeighborhoodDescriptor descriptor)
+    public Resolution check(NeighborhoodDescriptor descriptor, PositionSource positions)
             throws UnresolvableException, WorldUnavailableException, TooLargeException {
-        Resolution resolution = world.resolve(descriptor);
+        Resolution resolution = world.resolve(descriptor, UnknownReferences.REFUSE, positions);
         var unused = members(descriptor, resolution);
         return resolution;
     }
@@ -83,19 +89,47 @@ public final class FilterBuilder {
     }
 
     /**
+     * Returns the geometry or else the position of the entity of a geofence; empty if it has neither. Throws if a
+     * resolver would refuse a subscription with that geofence.
+     */
+    public Optional<Geometry> check(Geofence.AroundEntity geofence, PositionSource positions)
+            throws UnresolvableException, WorldUnavailableException, TooLargeException {
+        Optional<Geometry> fixed = geometry(geofence.entity());
+        if (fixed.isEmpty()) {
+            return positions.of(geofence.entity()).map(Location::point);
+        }
+        var unused = encode(geofence, fixed.get());
+        return fixed;
+    }
+
+    /**
      * Resolves a descriptor against the world model, and returns its spatial filter.
      *
-     * @param descriptor the canonical text of a neighborhood, or of a geofence {@code ENTITY (id)}
+     * @param descriptor the canonical text of a neighborhood or of a {@link Geofence.Resolved}
+     * @param positions is used only for a geofence around an entity, and for a {@linkplain MovingReferences marked}
+     *     descriptor
      */
-    public SpatialFilter build(String descriptor, UnknownReferences unknown)
+    public SpatialFilter build(String descriptor, UnknownReferences unknown, PositionSource positions)
             throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
-        Optional<Geofence.OfEntity> geofence = Geofence.OfEntity.ofCanonical(descriptor);
-        if (geofence.isPresent()) {
-            return area(geofence.get().entity());
+        Geofence.Resolved geofence = Geofence.Resolved.ofCanonical(descriptor).orElse(null);
+        if (geofence != null) {
+            return geofence instanceof Geofence.AroundEntity around ? area(around, positions) : area(geofence.entity());
         }
-        NeighborhoodDescriptor parsed = DescriptorParser.CANONICAL.parse(descriptor);
-        Resolution resolution = world.resolve(parsed, unknown);
-        return members(parsed, resolution).warningOf(warnings(parsed, resolution));
+        boolean follows = MovingReferences.isMarked(descriptor);
+        NeighborhoodDescriptor parsed = DescriptorParser.CANONICAL.parse(MovingReferences.unmark(descriptor));
+        Resolution resolution = world.resolve(parsed, unknown, follows ? positions : NOT_FOLLOWED);
+        SpatialFilter filter = members(parsed, resolution).warningOf(warnings(parsed, resolution));
+        return follows
+                ? filter.placing(resolution.positions(), resolution.positionWarning())
+                : filter.placing(Map.of(), notFollowed(resolution));
+    }
+
+    /** Returns a warning if all references that were left out would be usable with their positions. */
+    private static Optional<String> notFollowed(Resolution resolution) {
+        return resolution.unknown().stream()
+                .findFirst()
+                .filter(first -> resolution.positions().keySet().containsAll(resolution.unknown()))
+                .map(first -> "entity '" + first + "' has no geometry" + MovingReferences.NOT_FOLLOWED);
     }
 
     private SpatialFilter members(NeighborhoodDescriptor parsed, Resolution resolution) throws TooLargeException {
@@ -128,6 +162,23 @@ public final class FilterBuilder {
         Optional<PhysicalEntity> entity = world.entity(id);
         return SpatialFilter.ofArea(
                 version, id, entity.isPresent(), encode(id, entity.flatMap(FilterBuilder::polygons)));
+    }
+
+    private SpatialFilter area(Geofence.AroundEntity geofence, PositionSource positions)
+            throws UnresolvableException, WorldUnavailableException, TooLargeException {
+        long version = world.version();
+        Optional<Geometry> fixed = geometry(geofence.entity());
+        return fixed.isPresent()
+                ? SpatialFilter.ofArea(version, geofence.entity(), /* exists= */ true, encode(geofence, fixed.get()))
+                : SpatialFilter.around(geofence, positions.of(geofence.entity()), version);
+    }
+
+    private Optional<Geometry> geometry(EntityId id) throws WorldUnavailableException {
+        return world.entity(id).filter(PhysicalEntity::hasGeometry).map(PhysicalEntity::geometry);
+    }
+
+    private static ByteBuffer encode(Geofence.AroundEntity geofence, Geometry fixed) throws TooLargeException {
+        return limited(AreaCodec.write(geofence, fixed), "geofence: the geometry of " + geofence.entity());
     }
 
     private static Optional<Polygons> polygons(PhysicalEntity entity) {

@@ -1,7 +1,10 @@
 package io.hereabouts.world.filter;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Sha256;
+import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.SliceIds;
 import io.hereabouts.world.CategoryWarning;
@@ -13,6 +16,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  * @param digest the first 8 bytes of the SHA-256 of the slices, with the lowest bit set so that the digest is never 0
  * @param unknown the references that were left out, because they are missing from the world model or have no geometry
  * @param footprint the part of the world model that the result depends on
- * @param warning a warning for subscribers about categories that are probably mistakes, or an empty string
- * @param area the area of an {@code ENTITY} geofence or a moving stage, encoded by {@code AreaCodec}; null if there is
- *     none
+ * @param positions the moving entities that the result depends on, each with the position that was used; empty if it
+ *     had none
+ * @param warning a warning for subscribers, such as about a category that is probably a mistake, or an empty string
+ * @param area the area of a geofence or a moving stage, encoded by {@code AreaCodec}; null if there is none
  */
 public record SpatialFilter(
         long worldVersion,
@@ -38,6 +43,7 @@ public record SpatialFilter(
         long digest,
         List<EntityId> unknown,
         Footprint footprint,
+        Map<EntityId, Optional<Location>> positions,
         String warning,
         @Nullable ByteBuffer area) {
 
@@ -56,6 +62,7 @@ public record SpatialFilter(
     public SpatialFilter {
         slices = List.copyOf(slices);
         unknown = List.copyOf(unknown);
+        positions = Map.copyOf(positions);
     }
 
     /** Divides the selected entities of a resolution into slices, in O(n log n) for n entities. */
@@ -75,13 +82,14 @@ public record SpatialFilter(
                 digest(slices),
                 resolution.unknown(),
                 resolution.footprint(),
+                resolution.positions(),
                 "",
                 null);
     }
 
     /**
-     * Returns the spatial filter of a geofence {@code ENTITY (id)}. Such a filter has no slices, and only carries the
-     * area.
+     * Returns the spatial filter of a geofence that depends on the geometry of an entity. Such a filter has no slices,
+     * and only carries the area.
      *
      * @param area the encoded area, or null if the entity does not exist or is not an area
      */
@@ -93,13 +101,29 @@ public record SpatialFilter(
                 digest(List.of()),
                 exists ? List.of() : List.of(entity),
                 new Footprint(Set.of(entity), List.of()),
+                Map.of(),
                 "",
                 area);
     }
 
+    /** Returns the spatial filter of a geofence around an entity that has no geometry, and is at this position. */
+    public static SpatialFilter around(Geofence.AroundEntity geofence, Optional<Location> position, long worldVersion) {
+        return new SpatialFilter(
+                worldVersion,
+                0,
+                List.of(),
+                digest(List.of()),
+                List.of(),
+                new Footprint(Set.of(geofence.entity()), List.of()),
+                Map.of(geofence.entity(), position),
+                position.isEmpty() ? geofence.warning() : "",
+                position.map(at -> AreaCodec.write(geofence, at.point())).orElse(null));
+    }
+
     /** Returns a copy of this filter with the given encoded area of its moving stage. */
     public SpatialFilter with(ByteBuffer stageArea) {
-        return new SpatialFilter(worldVersion, total, slices, digest, unknown, footprint, warning, stageArea);
+        return new SpatialFilter(
+                worldVersion, total, slices, digest, unknown, footprint, positions, warning, stageArea);
     }
 
     /**
@@ -113,7 +137,18 @@ public record SpatialFilter(
         Footprint wider =
                 footprint.and(categories.stream().map(CategoryWarning::category).toList());
         return new SpatialFilter(
-                worldVersion, total, slices, digest, unknown, wider, CategoryWarning.line(categories), area);
+                worldVersion, total, slices, digest, unknown, wider, positions, CategoryWarning.line(categories), area);
+    }
+
+    /**
+     * Returns a copy of this filter that depends on these positions, and has one more warning.
+     *
+     * @param first is put before any other warning
+     */
+    SpatialFilter placing(Map<EntityId, Optional<Location>> followed, Optional<String> first) {
+        String line = first.map(text -> warning.isEmpty() ? text : text + "; " + warning)
+                .orElse(warning);
+        return new SpatialFilter(worldVersion, total, slices, digest, unknown, footprint, followed, line, area);
     }
 
     private static long digest(List<Slice> slices) {
@@ -133,6 +168,12 @@ public record SpatialFilter(
         BitSet partitions = new BitSet();
         slices.forEach(slice -> partitions.set(slice.partition()));
         return partitions;
+    }
+
+    /** Returns the size in bytes of the encoded ids of all slices, and of the area. */
+    public long bytes() {
+        return slices.stream().mapToLong(slice -> slice.ids().remaining()).sum()
+                + (area == null ? 0 : area.remaining());
     }
 
     /** Returns the size in bytes of the encoded ids of the largest slice, or 0 if there are no slices. */

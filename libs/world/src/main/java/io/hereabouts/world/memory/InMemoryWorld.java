@@ -8,6 +8,7 @@ import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.Deadline;
 import io.hereabouts.world.MissingEntities;
 import io.hereabouts.world.NeighborhoodSearch;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.UnknownCategory;
@@ -48,9 +49,10 @@ public final class InMemoryWorld implements WorldModel {
     }
 
     @Override
-    public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown)
+    public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown, PositionSource positions)
             throws UnresolvableException {
-        return new NeighborhoodSearch(descriptor, unknown, limits, new Deadline(limits, nanoTime)).in(newest);
+        return new NeighborhoodSearch(descriptor, unknown, positions, limits, new Deadline(limits, nanoTime))
+                .in(newest);
     }
 
     @Override

@@ -111,14 +111,20 @@ final class PostgisView implements WorldView<SQLException> {
         }
         EntityId reference = ids.get(0);
         List<Row> candidates = new ArrayList<>();
+        prefetched = new Prefetched(stage, candidates);
         run(CandidateQuery.entityAndNear(reference, stage), row -> {
             if (row.id.equals(reference)) {
-                emit(row, each);
+                emit(row, (id, geometry, properties) -> {
+                    if (geometry.isEmpty()) {
+                        // The candidates of a moving reference are near its position, which the database does not know.
+                        prefetched = null;
+                    }
+                    each.accept(id, geometry, properties);
+                });
             } else {
                 candidates.add(row);
             }
         });
-        prefetched = new Prefetched(stage, candidates);
     }
 
     private static boolean isAtOneEntity(Stage stage) {

@@ -9,6 +9,7 @@ import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.Deadline;
 import io.hereabouts.world.MissingEntities;
 import io.hereabouts.world.NeighborhoodSearch;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.UnknownCategory;
@@ -91,10 +92,10 @@ public final class PostgisWorld implements WorldModel {
     }
 
     @Override
-    public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown)
+    public Resolution resolve(NeighborhoodDescriptor descriptor, UnknownReferences unknown, PositionSource positions)
             throws UnresolvableException, WorldUnavailableException {
         Deadline deadline = new Deadline(limits, System::nanoTime);
-        NeighborhoodSearch search = new NeighborhoodSearch(descriptor, unknown, limits, deadline);
+        NeighborhoodSearch search = new NeighborhoodSearch(descriptor, unknown, positions, limits, deadline);
         try {
             return transactions.readInAutoCommit(
                     connection -> PostgisView.resolve(search, connection, deadline, PostgisView.MAX_ROWS));

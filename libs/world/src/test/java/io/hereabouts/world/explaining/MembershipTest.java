@@ -10,10 +10,12 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +33,8 @@ class MembershipTest {
 
     private final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
 
+    private PositionSource positions = PositionSource.NONE;
+
     @BeforeEach
     void fillWorld() throws ParseException {
         put("zone/1", "zone", "POLYGON ((0 -0.01, 0.01 -0.01, 0.01 0.01, 0 0.01, 0 -0.01))", Map.of());
@@ -38,6 +42,19 @@ class MembershipTest {
         put("road/2", "road/minor", "LINESTRING (0.001 0.002, 0.009 0.002)", Map.of());
         put("detector/12", "detector", "POINT (0.005 0.00057)", Map.of("tier", "silver"));
         put("bus/7", "bus", "GEOMETRYCOLLECTION EMPTY", Map.of());
+    }
+
+    @Test
+    void shouldCompareWithThePositionOfAMovingReference() throws Exception {
+        String stage = "{'references': ['bus/7'], 'categories': ['detector'], 'where': " + near(40) + "}";
+
+        positions = entity -> Optional.of(new Location(0.005, 0));
+        assertThat(membership(stage).ofEntity(EntityId.of("detector/12")))
+                .isEqualTo(no("detector/12 is 63 m from the reference of stage 0 (bus/7); the limit is 40 m"));
+
+        positions = entity -> Optional.empty();
+        assertThat(membership(stage).ofEntity(EntityId.of("detector/12")).reason())
+                .endsWith("the world model has no geometry for bus/7, and no recent position is known");
     }
 
     @Test
@@ -144,7 +161,8 @@ class MembershipTest {
         return new Membership(
                 world,
                 new DescriptorParser(DescriptorLimits.DEFAULT)
-                        .parse(json.replace('\'', '"').replace('`', '\'')));
+                        .parse(json.replace('\'', '"').replace('`', '\'')),
+                positions);
     }
 
     private static String near(int metres) {

@@ -12,6 +12,7 @@ import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.Deadline;
 import io.hereabouts.world.NeighborhoodSearch;
+import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.UnknownReferences;
@@ -107,8 +108,8 @@ final class PostgisViewIT {
         NeighborhoodDescriptor descriptor =
                 new DescriptorParser(DescriptorLimits.DEFAULT).parse("{\"stages\":[" + stages + "]}");
         Deadline deadline = new Deadline(ResolutionLimits.DEFAULT, System::nanoTime);
-        NeighborhoodSearch search =
-                new NeighborhoodSearch(descriptor, UnknownReferences.REFUSE, ResolutionLimits.DEFAULT, deadline);
+        NeighborhoodSearch search = new NeighborhoodSearch(
+                descriptor, UnknownReferences.REFUSE, PositionSource.NONE, ResolutionLimits.DEFAULT, deadline);
         return PostgisView.resolve(search, watched, deadline, maxRows);
     }
 

@@ -1,0 +1,93 @@
+package io.hereabouts.bridge.subscription;
+
+import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.runtime.Grants;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.descriptor.MovingReferences;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which subscriptions follow the {@link MovingReferences} of their neighborhood. A subscription changes to the
+ * marked descriptor when a resolver has reported such a reference, and only if its client may learn positions. Every
+ * other subscription stays with a neighborhood that no position affects, so there is nothing to hide from its client.
+ * Confined to the edge loop.
+ */
+final class ReferenceFollowing {
+
+    private final Interests interests;
+    private final SubscriptionTable table;
+    private final ClientTable sessions;
+
+    /** The neighborhoods for which the resolver's latest answer or status has reported a moving reference. */
+    private final Set<NeighborhoodId> reported = new HashSet<>();
+
+    ReferenceFollowing(Interests interests, SubscriptionTable table, ClientTable sessions) {
+        this.interests = interests;
+        this.table = table;
+        this.sessions = sessions;
+    }
+
+    /** Records the refusal or warning that a resolver has sent for a neighborhood, which may be empty. */
+    void heard(NeighborhoodId neighborhood, String text) {
+        if (MovingReferences.areReportedIn(text)) {
+            reported.add(neighborhood);
+        } else {
+            reported.remove(neighborhood);
+        }
+    }
+
+    /** Returns the subscription, changed to follow its references if it is known to need that and is allowed to. */
+    Subscription adjust(Subscription wanted) {
+        return shouldFollow(wanted) ? wanted.with(wanted.constraint().followingReferences()) : wanted;
+    }
+
+    /**
+     * Returns the active subscriptions that {@link #adjust} would change. They exist if a reference has lost its
+     * geometry since they began.
+     */
+    List<Subscription> outdated() {
+        List<Subscription> found = new ArrayList<>();
+        if (!reported.isEmpty()) {
+            reported.retainAll(interests.neighborhoods());
+            reported.forEach(neighborhood -> table.forEachOf(neighborhood, found::add));
+            found.removeIf(each -> !shouldFollow(each));
+        }
+        return found;
+    }
+
+    private boolean shouldFollow(Subscription subscription) {
+        Constraint constraint = subscription.constraint();
+        return !constraint.descriptor().isEmpty()
+                && !constraint.followsReferences()
+                && reported.contains(constraint.described())
+                && obstacle(subscription).isEmpty();
+    }
+
+    /** Returns why a subscription with a descriptor may not follow moving references; empty if it may. */
+    Optional<Verdict> obstacle(Subscription subscription) {
+        Grants grants = sessions.of(subscription.client()).grants();
+        if (!grants.mayFollowReferences(subscription.constraint().granted())) {
+            return Optional.of(new Verdict(
+                    ReasonCode.NOT_AUTHORIZED, "that needs read-state, or a grant that names the neighborhood"));
+        }
+        // The members of a group must all have the same neighborhood, whenever they join and whatever their
+        // permissions.
+        if (subscription.isShared()) {
+            return Optional.of(new Verdict(
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                    "a shared subscription can follow an entity only with the geofence AROUND (id, meters)"));
+        }
+        return UplinkProtocol.isFieldEdge(subscription.client())
+                ? Optional.of(new Verdict(
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "a field edge cannot follow a moving entity"))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,251 @@
+package io.hereabouts.resolver.filters;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.descriptor.AreaCodec;
+import io.hereabouts.schemas.descriptor.MovingReferences;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.UnresolvableException;
+import io.hereabouts.world.filter.FilterBuilder;
+import io.hereabouts.world.memory.InMemoryWorld;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.locationtech.jts.geom.Geometry;
+
+/** Tests how the registry follows moving entities, with a world model in memory and simulated time. */
+class FilterRegistryMovesTest {
+
+    private static final String NEAR_BUS = "{\"stages\":[{\"references\":[\"bus/7\"],\"categories\":[\"gate\"],"
+            + "\"where\":{\"relation\":\"dwithin\",\"distance\":200}}],\"select\":[0]}";
+    private static final String FOLLOWING = MovingReferences.mark(NEAR_BUS);
+    private static final Location AT_GATE = new Location(1, 1);
+    private static final Location AWAY = new Location(2, 2);
+
+    @AutoClose
+    private final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+
+    private final FilterBuilder filters = new FilterBuilder(world, SampleFilters.PARTITIONS);
+    private final Map<String, Location> positions = new HashMap<>();
+    private final List<Write> writes = new ArrayList<>();
+    private final List<Reply> replies = new ArrayList<>();
+    private final List<StatusUpdate> statuses = new ArrayList<>();
+    private FilterRegistry registry = SampleFilters.registry(new FilterInventory(id -> true), 1);
+    private int resolutions;
+    private long resolutionMillis;
+    private long now;
+
+    @BeforeEach
+    void fillWorld() throws Exception {
+        put("gate/1", AT_GATE.point());
+        put("bus/7", PhysicalEntity.NO_GEOMETRY);
+    }
+
+    @Test
+    void shouldSendTheCircleAroundAnEntityWheneverItMovesWithoutResolvingOrWriting() throws Exception {
+        Reply reply = join("AROUND (van/1, 500)");
+        assertThat(reply.refusal()).isNull();
+        assertThat(reply.area()).isNull();
+        assertThat(reply.warning()).startsWith("entity 'van/1' has no recent position");
+
+        for (Location position : List.of(AT_GATE, AWAY)) {
+            positions.put("van/1", position);
+            pass(PositionChecks.CHECK_MILLIS + 100);
+            assertThat(AreaCodec.read(Objects.requireNonNull(status().area()))).isEqualTo(new Circle(position, 500));
+            assertThat(status().warning()).isEmpty();
+        }
+        pass(10_000);
+        assertThat(statuses).hasSize(2);
+
+        positions.clear();
+        pass(PositionChecks.CHECK_MILLIS + 100);
+        assertThat(status().area()).isNull();
+        assertThat(status().warning()).isEqualTo(reply.warning());
+        assertThat(resolutions).isEqualTo(1);
+        assertThat(writes).isEmpty();
+    }
+
+    @Test
+    void shouldPreferTheGeometryOfAnEntityToItsPositionForAsLongAsItHasOne() throws Exception {
+        positions.put("road/1", AWAY);
+        put("road/1", GeometryCodec.readWkt("LINESTRING (0 0, 1 0)"));
+
+        var area = AreaCodec.read(
+                Objects.requireNonNull(join("AROUND (road/1, 500)").area()));
+        assertThat(area.covers(new Location(0.5, 0.0045))).isTrue();
+        assertThat(area.covers(new Location(0.5, 0.0046))).isFalse();
+
+        put("road/1", PhysicalEntity.NO_GEOMETRY);
+        assertThat(AreaCodec.read(Objects.requireNonNull(status().area()))).isEqualTo(new Circle(AWAY, 500));
+    }
+
+    @Test
+    void shouldFollowAMovingReferenceAndBeEmptyWithoutItsPosition() throws Exception {
+        assertThat(join(FOLLOWING).warning()).startsWith("entity 'bus/7' has no recent position");
+
+        positions.put("bus/7", AT_GATE);
+        pass(1_100);
+        assertThat(status().entityCount()).isEqualTo(1);
+        assertThat(status().warning()).isEmpty();
+        assertThat(writes).hasExactlyElementsOfTypes(Write.PutSlice.class, Write.PutInterest.class);
+
+        writes.clear();
+        positions.put("bus/7", new Location(1, 1.001));
+        pass(5_000);
+        assertThat(resolutions).isEqualTo(3);
+        assertThat(writes).as("the members are the same").isEmpty();
+
+        positions.clear();
+        pass(PositionChecks.CHECK_MILLIS + 100);
+        assertThat(status().entityCount()).isZero();
+        assertThat(status().warning()).startsWith("entity 'bus/7' has no recent position");
+        assertThat(world.version()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldResolveOnceASecondHoweverOftenTheReferenceMoves() throws Exception {
+        join(FOLLOWING);
+
+        driveUntil(60_000);
+
+        assertThat(resolutions).isBetween(60, 61);
+    }
+
+    @Test
+    void shouldLeaveMostOfTheTimeToOthersIfAResolutionIsSlow() throws Exception {
+        join(FOLLOWING);
+        resolutionMillis = 2_000;
+
+        driveUntil(60_000);
+
+        assertThat(resolutions).isBetween(6, 7);
+    }
+
+    @Test
+    void shouldResolveARequestAheadOfAllNeighborhoodsThatHaveMoved() throws Exception {
+        for (int metres = 1; metres <= 50; metres++) {
+            join(FOLLOWING.replace("200", String.valueOf(metres)));
+        }
+        positions.put("bus/7", AT_GATE);
+
+        assertThat(registry.followPositions(this::positionOf, 2_000).resolutions())
+                .hasSize(1);
+        assertThat(registry.waitingRefreshes()).isEqualTo(49);
+        assertThat(join(FOLLOWING).entityCount()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldUseNoPositionForAnUnmarkedDescriptorEvenIfTheReferenceLosesItsGeometry() throws Exception {
+        positions.put("bus/7", AT_GATE);
+        join(FOLLOWING);
+        assertThat(Objects.requireNonNull(join(NEAR_BUS).refusal()).reason()).matches(MovingReferences::areReportedIn);
+
+        put("bus/7", AWAY.point());
+        assertThat(join(NEAR_BUS).refusal()).isNull();
+        put("bus/7", PhysicalEntity.NO_GEOMETRY);
+        pass(5_000);
+        positions.clear();
+        pass(5_000);
+
+        assertThat(statuses)
+                .filteredOn(status -> status.neighborhood().equals(NeighborhoodId.ofCanonical(NEAR_BUS)))
+                .singleElement()
+                .satisfies(status -> {
+                    assertThat(status.entityCount()).isZero();
+                    assertThat(status.warning()).matches(MovingReferences::areReportedIn);
+                });
+    }
+
+    @Test
+    void shouldFollowAgainAfterATakeover() throws Exception {
+        positions.put("bus/7", AT_GATE);
+        Request request = join(FOLLOWING).request();
+        FilterInventory inventory = new FilterInventory(id -> true);
+        for (Write write : writes) {
+            var record = FilterRecords.toRecord("filters", write);
+            FilterRecords.read(
+                    new ConsumerRecord<>("filters", record.partition(), 0, record.key(), record.value()), inventory);
+        }
+        registry = SampleFilters.registry(inventory, 2);
+
+        perform(registry.reconcile(Map.of(request.interest(), FOLLOWING), world.version(), now));
+        positions.put("bus/7", AWAY);
+        pass(1_100);
+
+        assertThat(statuses).last().extracting(StatusUpdate::entityCount).isEqualTo(0);
+        assertThat(writes).last().isInstanceOf(Write.DropSlice.class);
+    }
+
+    private void driveUntil(long end) throws Exception {
+        while (now < end) {
+            positions.put("bus/7", new Location(now / 1e6, 0));
+            pass(1);
+        }
+    }
+
+    /** Lets time pass, with a timer that is as coarse as the resolver's. */
+    private void pass(long millis) throws Exception {
+        for (long end = now + millis; now < end; ) {
+            now += 110;
+            perform(registry.followPositions(this::positionOf, now));
+        }
+    }
+
+    private Reply join(String descriptor) throws Exception {
+        perform(registry.join(SampleFilters.request(NeighborhoodId.ofCanonical(descriptor), 1), descriptor));
+        return replies.get(replies.size() - 1);
+    }
+
+    private void put(String id, Geometry geometry) throws Exception {
+        var category = new TreeSet<>(Set.of(Category.of(id.substring(0, id.indexOf('/')))));
+        long version = world.apply(ChangeSet.upsert(
+                List.of(new PhysicalEntity(EntityId.of(id), geometry, category, EntityProperties.NONE))));
+        perform(registry.changed(world.awaitChanges(version - 1, Duration.ZERO).get(0), now)
+                .decision());
+    }
+
+    private void perform(Decision decision) throws Exception {
+        writes.addAll(decision.writes());
+        replies.addAll(decision.replies());
+        statuses.addAll(decision.statuses());
+        for (Decision.Resolve resolve : decision.resolutions()) {
+            resolutions++;
+            now += resolutionMillis;
+            try {
+                var filter = filters.build(resolve.descriptor(), resolve.unknown(), this::positionOf);
+                perform(registry.resolved(resolve.neighborhood(), filter, now));
+            } catch (UnresolvableException e) {
+                var refusal = new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, String.valueOf(e.getMessage()));
+                perform(registry.refused(resolve.neighborhood(), refusal, now));
+            }
+        }
+    }
+
+    private Optional<Location> positionOf(EntityId entity) {
+        return Optional.ofNullable(positions.get(entity.value()));
+    }
+
+    private StatusUpdate status() {
+        return statuses.get(statuses.size() - 1);
+    }
+}

@@ -1,0 +1,400 @@
+package io.hereabouts.system;
+
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.password4j.BcryptFunction;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.ops.OpsAddress;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.descriptor.MovingReferences;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests geofences and neighborhoods that follow a moving entity, and who may use them. The test writes the Kafka topic
+ * {@code state} itself, in place of a tracker. Each test has its own entities and its own degree of longitude.
+ */
+@SuppressWarnings("NullAway.Init")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MovingReferenceIT {
+
+    private static final String HASH =
+            BcryptFunction.getInstance(4).hash("secret").getResult();
+    private static final String END = "end";
+
+    private final Started started = new Started();
+    private Path directory;
+    private KafkaProducer<byte[], byte[]> tracker;
+    private String stateTopic;
+    private int port;
+    private URI console;
+    private MqttTestClient publisher;
+    private int clients;
+    private int markers;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        TestKafka kafka = started.add(TestKafka.shared());
+        StackSettings settings = Settings.load(
+                Optional.empty(),
+                Map.of(
+                        "data",
+                        directory.resolve("data").toString(),
+                        "kafka.bootstrap-servers",
+                        kafka.bootstrapServers(),
+                        "topics.prefix",
+                        kafka.prefix(),
+                        "topics.partitions",
+                        "2",
+                        "mqtt.port",
+                        "0",
+                        "console.port",
+                        "0",
+                        "security.file",
+                        writeSecurityFile("reader, state").toString(),
+                        "security.reload",
+                        "100ms"),
+                Map.of());
+        EmbeddedStack stack = started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry()));
+        stack.serve(started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of()))));
+        port = stack.mqttPort();
+        console = URI.create("http://127.0.0.1:"
+                + stack.startConsole(new SimpleMeterRegistry()).port());
+        stateTopic = Settings.topics(settings).state();
+        tracker = started.add(
+                new KafkaProducer<>(KafkaConnection.to(kafka.bootstrapServers()).producer("tracker")));
+        publisher = client("root").connect();
+        await().untilAsserted(() -> assertThat(
+                        as("root").expect(200, "GET", "edges", "").findValuesAsText("state"))
+                .containsExactly("ready"));
+    }
+
+    @AfterAll
+    void stop() {
+        started.close();
+    }
+
+    private Path writeSecurityFile(String rolesOfLeaver) throws IOException {
+        Path next = Files.writeString(
+                directory.resolve("next.yaml"),
+                """
+                users:
+                  root: {password: '%1$s', roles: [reader, state, world, admin]}
+                  dispatcher: {password: '%1$s', roles: [reader, state]}
+                  surveyor: {password: '%1$s', roles: [reader, world]}
+                  auditor: {password: '%1$s', roles: [world, admin]}
+                  guest: {password: '%1$s', roles: [reader]}
+                  partner: {password: '%1$s', roles: [partner]}
+                  leaver: {password: '%1$s', roles: [%2$s]}
+                neighborhoods:
+                  granted: %3$s
+                roles:
+                  reader: {subscribe: [{topics: '#', geofences: true}]}
+                  partner: {subscribe: [{topics: '#', within: {neighborhoods: [granted]}, geofences: true}]}
+                  state: {permissions: [read-state]}
+                  world: {permissions: [read-world]}
+                  admin: {permissions: [write-world, administer], publish: [{topics: '#', about: anything}]}
+                """
+                        .formatted(HASH, rolesOfLeaver, gatesNear("bus/3").replace('\n', ' ')));
+        return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Test
+    void shouldFollowAnEntityWithAGeofenceWhileItsPositionIsRecent() throws Exception {
+        String around = "AROUND (van/1, 500)";
+        MqttTestClient subscriber = client("dispatcher").connect();
+        Ack ack = subscribe(subscriber, "one", "geofence", around);
+        assertThat(ack.code()).isEqualTo(1);
+        assertThat(ack.reason()).startsWith("entity 'van/1' has no recent position");
+        assertThat(explain("root", "one", "'location':'POINT (1 0)'")).endsWith(ack.reason());
+        MqttTestClient member = client("dispatcher").connect();
+        member.subscribe("$share/g/one", AT_LEAST_ONCE, "geofence", around);
+        MqttTestClient events = client("dispatcher").connect();
+        events.subscribe("one", AT_LEAST_ONCE, "geofence", around, "detect", "enter,exit");
+        MqttTestClient statuses = client("dispatcher").connect();
+        statuses.subscribe("none", AT_LEAST_ONCE, "geofence", around);
+        statuses.subscribe("$hereabouts/neighborhoods/#", AT_LEAST_ONCE);
+        assertThat(next(statuses)).contains(ack.reason());
+        publish("one", "car/1", 1, "too early");
+        assertNothingReceived(subscriber, "car/1");
+
+        report("van/1", 1, Duration.ZERO);
+        assertThat(next(statuses)).doesNotContain("warning");
+        awaitDelivery(subscriber, "one", "car/1", 1.004);
+        publish("one", "van/1", 1, "itself");
+        assertThat(next(subscriber)).isEqualTo("itself");
+        publish("one", "car/1", 1.005, "557 m away");
+        assertNothingReceived(subscriber, "car/1");
+        assertThat(subscribe(subscriber, "other", "geofence", around).reason()).isEmpty();
+        await().until(() -> member.payloads().contains("itself"));
+        await().until(() -> events.payloads().contains("557 m away"));
+        assertThat(events.received())
+                .map(each -> MqttPackets.propertyValue(each, "detect"))
+                .containsExactly("enter around(van/1,500)", "exit around(van/1,500)");
+
+        // The new position is in another region, and becomes too old by itself.
+        report("van/1", 21, Duration.ZERO);
+        awaitDelivery(subscriber, "one", "car/1", 21);
+        report("van/1", 21, Duration.ofSeconds(299));
+        assertThat(next(statuses)).contains(ack.reason());
+        publish("one", "car/1", 21, "too late");
+        assertNothingReceived(subscriber, "car/1");
+    }
+
+    @Test
+    void shouldFollowAMovingReferenceInNeighborhoodsAndMovingStages() throws Exception {
+        put("bus/2", "null");
+        put("gate/2", point(2));
+        put("gate/22", point(22));
+        MqttTestClient subscriber = client("root").connect();
+        assertThat(subscribe(subscriber, "two", "neighborhood", gatesNear("bus/2"))
+                        .reason())
+                .startsWith("entity 'bus/2' has no recent position");
+        assertThat(explain("root", "two", "'entity':'gate/2'")).endsWith("no recent position is known");
+
+        report("bus/2", 2.001, Duration.ZERO);
+        awaitDelivery(subscriber, "two", "gate/2", 0);
+        assertThat(explain("root", "two", "'entity':'gate/22'")).contains("km from the reference of stage 0 (bus/2)");
+        JsonNode preview = as("root").expect(200, "POST", "resolve", gatesNear("bus/2"));
+        assertThat(preview.at("/stages/0/features").findValuesAsText("id")).containsExactly("gate/2");
+        assertThat(preview.at("/stages/0/references/0/geometry/coordinates/0").asDouble())
+                .isEqualTo(2.001);
+        assertThat(as("dispatcher")
+                        .expect(
+                                200,
+                                "GET",
+                                "state?within=" + URLEncoder.encode("AROUND (bus/2, 9)", StandardCharsets.UTF_8),
+                                "")
+                        .path("warnings")
+                        .toString())
+                .doesNotContain("bus/2");
+
+        MqttTestClient staged = client("dispatcher").connect();
+        staged.subscribe(
+                "two",
+                AT_LEAST_ONCE,
+                "neighborhood",
+                gatesNear("bus/2").replace("\"categories\": [\"gate\"]", "\"moving\": true"));
+        report("bus/2", 22, Duration.ZERO);
+        awaitDelivery(subscriber, "two", "gate/22", 0);
+        awaitDelivery(staged, "two", "car/2", 22.001);
+        assertThat(subscribe(staged, "$share/g/two", "neighborhood", gatesNear("bus/2"))
+                        .reason())
+                .contains("a shared subscription can follow an entity only with the geofence AROUND");
+    }
+
+    @Test
+    void shouldRevealNoPositionWithoutReadStateOrAGrantThatNamesTheNeighborhood() throws Exception {
+        put("bus/3", "null");
+        put("gate/3", point(3));
+        report("bus/3", 3, Duration.ZERO);
+        MqttTestClient partner = client("partner").connect();
+        partner.subscribe("three", AT_LEAST_ONCE, "neighborhood", gatesNear("bus/3"));
+        awaitDelivery(partner, "three", "gate/3", 0);
+        assertThat(subscribe(partner, "t", "neighborhood", gatesNear("bus/3"), "geofence", "AROUND (bus/9, 5)")
+                        .code())
+                .isEqualTo(0x87);
+
+        MqttTestClient guest = client("guest").connect();
+        assertThat(subscribe(guest, "three", "neighborhood", gatesNear("bus/3")))
+                .isEqualTo(subscribe(guest, "three", "neighborhood", gatesNear("absent")))
+                .returns(0x83, Ack::code);
+        assertThat(subscribe(guest, "three", "geofence", "AROUND (bus/3, 5)"))
+                .isEqualTo(subscribe(guest, "three", "geofence", "AROUND (absent, 5)"))
+                .returns(0x87, Ack::code);
+        assertThat(subscribe(guest, "three", "neighborhood", MovingReferences.mark(gatesNear("bus/3")))
+                        .reason())
+                .contains("positions");
+
+        Ack ofSurveyor = subscribe(client("surveyor").connect(), "three", "neighborhood", gatesNear("bus/3"));
+        assertThat(ofSurveyor.code()).isEqualTo(0x87);
+        assertThat(ofSurveyor.reason()).contains("needs read-state");
+        as("surveyor").expect(403, "POST", "resolve", gatesNear("bus/3"));
+        assertThat(as("surveyor")
+                        .expect(200, "POST", "constraint", "{'properties':{'geofence':'AROUND (bus/3, 5)'}}")
+                        .path("area")
+                        .isNull())
+                .isTrue();
+    }
+
+    @Test
+    void shouldExplainNothingThatDependsOnAPositionWithoutReadState() throws Exception {
+        put("bus/6", "null");
+        put("gate/6", point(6));
+        report("bus/6", 6, Duration.ZERO);
+        MqttTestClient subscriber = client("dispatcher").connect();
+        subscriber.subscribe("gates", AT_LEAST_ONCE, "neighborhood", gatesNear("bus/6"));
+        subscriber.subscribe("cars", AT_LEAST_ONCE, "geofence", "AROUND (bus/6, 500)");
+
+        assertThat(explain("auditor", "gates", "'entity':'gate/6'")).endsWith("needs the permission read-state");
+        assertThat(explain("auditor", "cars", "'location':'POINT (6 0)'")).endsWith("needs the permission read-state");
+    }
+
+    @Test
+    void shouldFollowAReferenceThatLosesItsGeometryOnlyForThoseWhoMayReadTheState() throws Exception {
+        put("bus/4", point(24));
+        put("gate/4", point(4));
+        report("bus/4", 4, Duration.ZERO);
+        MqttTestClient dispatcher = client("dispatcher").connect();
+        MqttTestClient surveyor = client("surveyor").connect();
+        for (MqttTestClient each : List.of(dispatcher, surveyor)) {
+            each.subscribe("four", AT_LEAST_ONCE, "neighborhood", gatesNear("bus/4"));
+        }
+
+        put("bus/4", "null");
+
+        awaitDelivery(dispatcher, "four", "gate/4", 0);
+        assertNothingReceived(surveyor, "gate/4");
+        surveyor.subscribe("$hereabouts/neighborhoods/#", AT_LEAST_ONCE);
+        assertThat(next(surveyor)).contains("\"state\":\"incomplete\",\"entities\":0");
+    }
+
+    @Test
+    void shouldEndTheSessionsThatFollowAnEntityWhenReadStateIsWithdrawn() throws Exception {
+        put("bus/5", "null");
+        put("gate/5", point(5));
+        MqttTestClient unaffected = client("leaver").connect();
+        unaffected.subscribe("five", AT_LEAST_ONCE, "neighborhood", gatesNear("gate/5"));
+        MqttTestClient offline = client("leaver").startSession(600);
+        offline.subscribe("five", AT_LEAST_ONCE, "neighborhood", gatesNear("bus/5"));
+        offline.disconnect();
+        MqttTestClient connected = client("leaver").connect();
+        connected.subscribe("five", AT_LEAST_ONCE, "geofence", "AROUND (bus/5, 500)");
+
+        writeSecurityFile("reader");
+
+        assertThat(connected.awaitDisconnect().getReasonString().orElseThrow().toString())
+                .contains("read-state");
+        assertThat(offline.resumeSession(600)).isFalse();
+        assertNothingReceived(unaffected, "gate/5");
+    }
+
+    private static String gatesNear(String reference) {
+        return """
+                {"stages": [{"references": ["%s"], "categories": ["gate"],
+                             "where": {"relation": "dwithin", "distance": 200}}]}"""
+                .formatted(reference);
+    }
+
+    private static String point(double lon) {
+        return "{'type':'Point','coordinates':[" + lon + ",0]}";
+    }
+
+    private void put(String id, String geometry) throws Exception {
+        String category = id.substring(0, id.indexOf('/'));
+        as("root")
+                .expect(
+                        200,
+                        "PUT",
+                        "entities/" + id.replace("/", "%2F"),
+                        "{'type':'Feature','categories':['" + category + "'],'geometry':" + geometry + "}");
+    }
+
+    /** Writes the state of an entity that was on the equator some time ago. */
+    private void report(String entity, double lon, Duration age) throws Exception {
+        long now = System.currentTimeMillis();
+        EntityState state = EntityState.newBuilder()
+                .setLastHeard(now)
+                .setFix(new StateFix(lon, 0.0, 0f, now - age.toMillis()))
+                .setPayloads(List.of())
+                .setGeofences(List.of())
+                .setSilent(List.of())
+                .build();
+        tracker.send(new ProducerRecord<>(stateTopic, entity.getBytes(StandardCharsets.UTF_8), Framing.encode(state)))
+                .get();
+    }
+
+    private void publish(String topic, String entity, double lon, String payload) {
+        publisher.publish(topic, AT_LEAST_ONCE, payload, "entity", entity, "location", "POINT (" + lon + " 0)");
+    }
+
+    /** Publishes until the subscriber receives such a message, and then discards what it has received. */
+    private void awaitDelivery(MqttTestClient subscriber, String topic, String entity, double lon) {
+        String payload = entity + " at " + lon;
+        await().until(() -> {
+            publish(topic, entity, lon, payload);
+            return subscriber.payloads().contains(payload);
+        });
+        publish(topic, entity, lon, END);
+        await().until(() -> subscriber.payloads().contains(END));
+        subscriber.received().clear();
+    }
+
+    /** Asserts that the subscriber has received nothing, once all earlier messages about the entity have arrived. */
+    private void assertNothingReceived(MqttTestClient subscriber, String entity) throws InterruptedException {
+        String topic = END + "/" + ++markers;
+        subscriber.subscribe(topic, AT_LEAST_ONCE);
+        publish(topic, entity, 0, END);
+        assertThat(next(subscriber)).isEqualTo(END);
+    }
+
+    private static String next(MqttTestClient client) throws InterruptedException {
+        return MqttPackets.payload(
+                Objects.requireNonNull(client.received().poll(30, TimeUnit.SECONDS), "nothing came"));
+    }
+
+    private static Ack subscribe(MqttTestClient client, String filter, String... properties) {
+        return client.async()
+                .subscribe(MqttPackets.subscription(filter, AT_LEAST_ONCE, properties))
+                .handle((granted, e) -> e == null
+                        ? new Ack(
+                                1,
+                                granted.getReasonString().map(Object::toString).orElse(""))
+                        : Ack.of(e))
+                .join();
+    }
+
+    /** Returns the reason of the verdict for a message to the client that was created last. */
+    private String explain(String user, String topic, String message) throws Exception {
+        return as(user).expect(
+                        200, "POST", "explain", "{'client':'c%s','topic':'%s',%s}".formatted(clients, topic, message))
+                .at("/verdict/reason")
+                .asText();
+    }
+
+    private MqttTestClient client(String user) {
+        return started.add(MqttTestClient.builder(port, "c" + ++clients)
+                .credentials(user, "secret")
+                .build());
+    }
+
+    private ApiClient as(String user) throws IOException {
+        return new ApiClient(console, "Authorization", HttpAuthenticator.basic(user, "secret"));
+    }
+}
