@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import net.sf.geographiclib.Geodesic;
+import net.sf.geographiclib.GeodesicData;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +48,7 @@ class NearbyBusesIT {
 
     private static final double ENTER_METRES = 100;
     private static final double EXIT_METRES = ENTER_METRES + 20;
+    private static final double AROUND_METRES = 500;
     private static final Duration MAX_AGE = Duration.ofHours(1);
     private static final String RULES =
             "collections: {near: {geofences: {moving: 'bus/*'}, distance: 100, topic: 'buses/#'}}";
@@ -67,6 +69,14 @@ class NearbyBusesIT {
 
     private final Set<List<String>> visits = new HashSet<>();
     private final Map<String, List<String>> expectedEvents = new HashMap<>();
+
+    /** The numbers of the fixes that are within the geofence around {@link #followed}, apart from its own. */
+    private final List<String> expectedAround = new ArrayList<>();
+
+    private String followed = "";
+    private int published;
+    private MqttTestClient escort;
+    private MqttTestClient prober;
     private Path austin;
     private Cluster cluster;
     private EmbeddedStack stack;
@@ -100,20 +110,25 @@ class NearbyBusesIT {
 
     @Test
     void shouldAgreeWithArithmeticForTwoMinutesOfTheRushHour() throws Exception {
+        follow("bus/5006");
+
         publishInSteps(hour("07").subList(0, 260));
 
         assertEventsAsExpected();
+        assertDeliveriesAroundAsExpected();
     }
 
     @Test
     @Tag("real-data")
     void shouldAgreeWithArithmeticForAnHourAndThroughARestart() throws Exception {
         List<BusFix> hour = hour("06");
+        follow("bus/9305");
         publishInSteps(hour.subList(0, hour.size() / 2));
         tracker.close();
         startTracker();
         publishInSteps(hour.subList(hour.size() / 2, hour.size()));
         assertEventsAsExpected();
+        assertDeliveriesAroundAsExpected();
 
         // The fix of a bus becomes too old while its neighbor sleeps. Timers need the heartbeats of a served edge.
         stack.serve(cluster.add(OpsEndpoint.open(Settings.opsAddress(cluster.settings()), EmbeddedStack.health())));
@@ -125,6 +140,20 @@ class NearbyBusesIT {
         await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(
                         events.byEntity(event -> event.path("reason").asText("enter")))
                 .containsEntry("bus/b", List.of("enter", "stale")));
+    }
+
+    /**
+     * Subscribes around a bus. The escort also has a plain subscription, so its messages show which fixes the edge has
+     * tested, and their {@code geofence-id} shows the result.
+     */
+    private void follow(String bus) {
+        followed = bus;
+        String around = "AROUND (" + bus + ", " + AROUND_METRES + ")";
+        escort = cluster.add(MqttTestClient.connected(stack.mqttPort(), "escort"));
+        escort.subscribe("buses/#", AT_LEAST_ONCE);
+        escort.subscribe("buses/#", AT_LEAST_ONCE, "geofence", around, "geofence-id", "around");
+        prober = cluster.add(MqttTestClient.connected(stack.mqttPort(), "prober"));
+        prober.subscribe("probe", AT_LEAST_ONCE, "geofence", around);
     }
 
     private List<BusFix> hour(String hour) throws Exception {
@@ -150,6 +179,8 @@ class NearbyBusesIT {
     /** Returns whether the outcome of one fix can depend on whether the other one already counts. */
     private boolean canInteract(BusFix one, BusFix other) {
         return one.bus.equals(other.bus)
+                || one.bus.equals(followed)
+                || other.bus.equals(followed)
                 || visits.contains(List.of(one.bus, other.bus))
                 || visits.contains(List.of(other.bus, one.bus))
                 || one.metresTo(other) <= ENTER_METRES
@@ -159,16 +190,42 @@ class NearbyBusesIT {
 
     private void publish(List<BusFix> step) {
         double updates = updates();
+        BusFix center = positions.get(followed);
         List<CompletableFuture<?>> acks = new ArrayList<>();
         for (BusFix fix : step) {
             expectEvents(fix);
+            String number = fix.bus + " #" + ++published;
+            if (!fix.bus.equals(followed) && fix.metresTo(center) <= AROUND_METRES) {
+                expectedAround.add(number);
+            }
             positions.put(fix.bus, fix);
             String location = "geo:" + fix.lat + "," + fix.lon;
             acks.add(gateway.publishAsync(
-                    MqttPackets.message("buses/gps", AT_LEAST_ONCE, "", "entity", fix.bus, "location", location)));
+                    MqttPackets.message("buses/gps", AT_LEAST_ONCE, number, "entity", fix.bus, "location", location)));
         }
         acks.forEach(CompletableFuture::join);
         awaitUpdates(updates + step.size());
+        await().pollInterval(Duration.ofMillis(10))
+                .until(() -> escort.received().size() == published);
+        if (step.get(0).bus.equals(followed)) {
+            awaitGeofenceMoved(center, step.get(0));
+        }
+    }
+
+    /** Waits until the edge delivers a message that is inside the circle around {@code to}, but not the one before. */
+    private void awaitGeofenceMoved(@Nullable BusFix from, BusFix to) {
+        double moved = to.metresTo(from);
+        if (moved == 0) {
+            return;
+        }
+        double azimuth = from == null ? 0 : Geodesic.WGS84.Inverse(from.lat, from.lon, to.lat, to.lon).azi2;
+        GeodesicData ahead = Geodesic.WGS84.Direct(to.lat, to.lon, azimuth, AROUND_METRES - Math.min(moved / 2, 1));
+        String location = "geo:" + ahead.lat2 + "," + ahead.lon2;
+        await().pollInterval(Duration.ofMillis(20)).until(() -> {
+            prober.publish("probe", AT_LEAST_ONCE, location, "location", location);
+            return prober.payloads().contains(location);
+        });
+        prober.received().clear();
     }
 
     /** Returns the number of positions that the tracker has read back from the Kafka topic {@code state}. */
@@ -216,5 +273,14 @@ class NearbyBusesIT {
                         event.path("geofence").asText(),
                         event.path("distance").asDouble())))
                 .isEqualTo(expectedEvents);
+    }
+
+    private void assertDeliveriesAroundAsExpected() {
+        assertThat(expectedAround).hasSizeGreaterThan(5);
+        assertThat(escort.received())
+                .filteredOn(message -> "around".equals(MqttPackets.propertyValue(message, "geofence-id")))
+                .map(MqttPackets::payload)
+                .filteredOn(number -> !number.startsWith(followed + " "))
+                .containsExactlyInAnyOrderElementsOf(expectedAround);
     }
 }
