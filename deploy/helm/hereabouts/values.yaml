@@ -58,10 +58,6 @@ mqtt:
 # In this chart, the default of topics.replication is 3.
 settings: {}
 
-# The contents of files, by file name. They are mounted in /etc/hereabouts/files, and a change restarts no pod.
-# The trackers read tracker.yaml, and the edges read devices.yaml.
-files: {}
-
 # In each of the following sections, keep the memory limit well above the heap size (-Xmx). A JVM also needs memory for
 # code, threads and network buffers. "env" is a list of further environment variables, as in a container.
 

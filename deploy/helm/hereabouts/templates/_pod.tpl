@@ -6,7 +6,6 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
 {{- $values := .Values }}
 {{- $settings := dict "kafka.bootstrap-servers" $values.kafka.bootstrapServers "topics.replication" "3" }}
 {{- $secrets := dict }}
-{{- $files := $values.files | default dict }}
 
 {{- with $values.kafka.existingSecret }}
   {{- $_ := set $secrets "kafka" . }}
@@ -43,13 +42,6 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
     {{- $_ := set $settings "mqtt.tls.keystore" "/etc/hereabouts/tls/keystore.p12" }}
     {{- $_ := set $settings "mqtt.tls.keystore-password-file" "/etc/hereabouts/tls-password/password" }}
   {{- end }}
-  {{- if hasKey $files "devices.yaml" }}
-    {{- $_ := set $settings "devices.file" "/etc/hereabouts/files/devices.yaml" }}
-  {{- end }}
-{{- end }}
-
-{{- if and (eq .component "tracker") (hasKey $files "tracker.yaml") }}
-  {{- $_ := set $settings "tracker.file" "/etc/hereabouts/files/tracker.yaml" }}
 {{- end }}
 
 {{- if eq .component "console" }}
@@ -148,11 +140,6 @@ spec:
         - name: data
           mountPath: /var/lib/hereabouts
         {{- /* No mount has a subPath, because the kubelet would not update such a file. */}}
-        {{- if not $isJob }}
-        - name: files
-          mountPath: /etc/hereabouts/files
-          readOnly: true
-        {{- end }}
         {{- range $name, $_ := $configuration.secrets }}
         - name: {{ $name }}
           mountPath: /etc/hereabouts/{{ $name }}
@@ -164,11 +151,6 @@ spec:
     {{- if not (dig "persistence" "enabled" false $own) }}
     - name: data
       emptyDir: {}
-    {{- end }}
-    {{- if not $isJob }}
-    - name: files
-      configMap:
-        name: {{ include "hereabouts.fullname" . }}-files
     {{- end }}
     {{- range $name, $secret := $configuration.secrets }}
     - name: {{ $name }}

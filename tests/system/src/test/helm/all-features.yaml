@@ -16,11 +16,6 @@ settings:
   kafka.start-timeout: 5m
   # The chart must not render this number as 1.34217728e+08.
   edge.buffer-bytes: 134217728
-files:
-  devices.yaml: |
-    publish: [{topic: 'fleet/{id}', entity: 'van/{id}'}]
-  tracker.yaml: |
-    silence: {vans: {topic: 'fleet/#', after: 1}}
 edge:
   env: [{name: HEREABOUTS_LOG_CONNECTIONS, value: DEBUG}]
 tracker:

@@ -58,12 +58,6 @@ class HelmInstallIT {
                     assertThat(budget.at("/status/disruptionsAllowed").asInt()).isOne();
                 }));
 
-        String newFile = "--set=files.tracker\\.yaml=# no rules";
-        deploy(namespace, Chart.ALL_FEATURES, newFile).requireSuccess();
-        assertThat(cluster.kubectl("-n", namespace, "get", "configmap/hereabouts-files", "-o", "yaml"))
-                .contains("# no rules");
-        assertThat(pods(namespace)).as("pods after a file has changed").isEqualTo(installed);
-
         deploy(namespace, Chart.ALL_FEATURES, "--set=settings.router\\.threads=2,edge.replicas=3")
                 .requireSuccess();
         await().atMost(ControlPlane.TIMEOUT)

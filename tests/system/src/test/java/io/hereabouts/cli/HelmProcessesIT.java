@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.edgeapi.security.PasswordHash;
@@ -135,14 +136,20 @@ class HelmProcessesIT {
     }
 
     @Test
-    void shouldPublishThroughTheConsoleAndApplyTheDevicesFileAndTheTrackerFile() throws Exception {
+    void shouldApplyRulesAndPublishThroughTheConsole() throws Exception {
+        String rules = "{publish: [{topic: 'fleet/{id}', entity: 'van/{id}'}], silence: {vans: {after: 1}}}";
+        HttpResponse<String> applied = send(console("/api/rules")
+                .header("Authorization", HttpAuthenticator.basic("alice", PASSWORD))
+                .PUT(HttpRequest.BodyPublishers.ofString(rules)));
+        assertThat(applied.body()).contains("\"pending\":[]");
+
         try (MqttTestClient subscriber = inside("events").build().connect()) {
             subscriber.subscribe("$hereabouts/events/vans/silent", MqttQos.AT_LEAST_ONCE);
 
             HttpResponse<String> published = send(console("/api/publish")
                     .header(
                             "Authorization",
-                            "Basic " + Base64.getEncoder().encodeToString(("alice:" + PASSWORD).getBytes(UTF_8)))
+                            HttpAuthenticator.basic("alice", PASSWORD))
                     .POST(HttpRequest.BodyPublishers.ofString("{\"topic\": \"fleet/7\", \"payload\": \"here\"}")));
 
             assertThat(published.statusCode()).as(published.body()).isEqualTo(204);
@@ -228,7 +235,7 @@ class HelmProcessesIT {
 
     private LocalPod createPod(Chart from, String component, String address) throws IOException {
         LocalPod pod = new LocalPod("hereabouts-" + component + "-0", address, from.pod(component), directory);
-        pod.mountVolumes(from, secrets);
+        pod.mountVolumes(secrets);
         return pod;
     }
 

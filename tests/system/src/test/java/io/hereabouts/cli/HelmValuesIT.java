@@ -39,6 +39,7 @@ class HelmValuesIT {
                     settings.hereabouts\\.edge\\.id=a    | Remove the prefix
                     settings.router.threads=2            | object
                     console.ingress.host=                | console.ingress.host is not set
+                    files.tracker\\.yaml=silence         | hereabouts rules apply
                     edges.replicas=3                     | not allowed
                     edge.replica=3                       | not allowed
                     """)
@@ -53,7 +54,7 @@ class HelmValuesIT {
     @Test
     void shouldAcceptNullForAMapAndStillReplicateThreeTimes() {
         Command.Result result =
-                Chart.template(Chart.ALL_FEATURES, "--set=settings=null,files=null,podLabels=null,affinity=null");
+                Chart.template(Chart.ALL_FEATURES, "--set=settings=null,podLabels=null,affinity=null");
 
         assertThat(result.requireSuccess()).containsPattern("HEREABOUTS_TOPICS_REPLICATION\\s+value: \"3\"");
     }

@@ -50,8 +50,8 @@ final class LocalPod {
         return address;
     }
 
-    /** Creates the directory of each volume mount, with the files of its Secret or ConfigMap. */
-    void mountVolumes(Chart chart, Map<String, Map<String, byte[]>> secrets) throws IOException {
+    /** Creates the directory of each volume mount, with the files of its Secret. */
+    void mountVolumes(Map<String, Map<String, byte[]>> secrets) throws IOException {
         for (JsonNode mount : container.path("volumeMounts")) {
             Path target = Files.createDirectories(
                     Path.of(root + mount.path("mountPath").asText()));
@@ -63,13 +63,6 @@ final class LocalPod {
                     String secret = volume.at("/secret/secretName").asText();
                     for (var file : secrets.getOrDefault(secret, Map.of()).entrySet()) {
                         Files.write(target.resolve(file.getKey()), localize(file.getValue()));
-                    }
-                } else if (volume.has("configMap")) {
-                    JsonNode configMap = chart.object(
-                            "ConfigMap", volume.at("/configMap/name").asText());
-                    for (var file : configMap.path("data").properties()) {
-                        Files.writeString(
-                                target.resolve(file.getKey()), file.getValue().asText());
                     }
                 }
             }
