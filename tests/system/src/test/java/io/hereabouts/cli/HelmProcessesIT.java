@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.PemFiles;
@@ -25,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,9 +146,7 @@ class HelmProcessesIT {
             subscriber.subscribe("$hereabouts/events/vans/silent", MqttQos.AT_LEAST_ONCE);
 
             HttpResponse<String> published = send(console("/api/publish")
-                    .header(
-                            "Authorization",
-                            HttpAuthenticator.basic("alice", PASSWORD))
+                    .header("Authorization", HttpAuthenticator.basic("alice", PASSWORD))
                     .POST(HttpRequest.BodyPublishers.ofString("{\"topic\": \"fleet/7\", \"payload\": \"here\"}")));
 
             assertThat(published.statusCode()).as(published.body()).isEqualTo(204);

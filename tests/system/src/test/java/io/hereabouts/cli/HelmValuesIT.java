@@ -53,8 +53,7 @@ class HelmValuesIT {
     /** In a values file, a key whose entries are all commented out is null. */
     @Test
     void shouldAcceptNullForAMapAndStillReplicateThreeTimes() {
-        Command.Result result =
-                Chart.template(Chart.ALL_FEATURES, "--set=settings=null,podLabels=null,affinity=null");
+        Command.Result result = Chart.template(Chart.ALL_FEATURES, "--set=settings=null,podLabels=null,affinity=null");
 
         assertThat(result.requireSuccess()).containsPattern("HEREABOUTS_TOPICS_REPLICATION\\s+value: \"3\"");
     }
