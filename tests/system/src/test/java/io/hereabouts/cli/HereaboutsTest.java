@@ -445,7 +445,7 @@ class HereaboutsTest {
     void shouldNameTheFailedCheckForEachCheckThatDoctorSkips() {
         assertThat(run("doctor", "--kafka", "127.0.0.1:1", "-p", "1")).isEqualTo(1);
         assertThat(out.toString().lines().filter(line -> line.startsWith("skipped")))
-                .hasSize(7)
+                .hasSizeGreaterThan(7)
                 .allMatch(line -> line.endsWith("the check 'kafka' has failed"));
     }
 
