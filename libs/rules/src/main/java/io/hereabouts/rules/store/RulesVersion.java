@@ -1,7 +1,7 @@
 package io.hereabouts.rules.store;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.hereabouts.rules.RulesText;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -26,13 +26,13 @@ public record RulesVersion(long number, String text, String user, long storedAt,
     public Map<String, Long> webhooks() {
         Map<String, Long> webhooks = new LinkedHashMap<>();
         try {
-            new YAMLMapper()
-                    .readTree(text)
+            RulesText.of(text)
+                    .json()
                     .path("webhooks")
                     .fieldNames()
                     .forEachRemaining(name -> webhooks.put(name, addedAt(name)));
             return webhooks;
-        } catch (JsonProcessingException e) {
+        } catch (InvalidDocumentException e) {
             // No tracker uses such a version, so it removes no webhook.
             return earlierWebhooks;
         }
