@@ -33,6 +33,7 @@ class RulesFuzzTest {
                         "# a\nsilence:\n  vans: {after: 5} # b\ncollections:\n  c:\n    geofences: |\n      "
                                 + "{\"stages\": [{\"categories\": [\"site\"]}]}\n",
                         "{\"subscriptions\": {\"a\": {\"geofence\": \"CIRCLE (1 2, 3)\", \"detect\": \"enter\"}}}",
+                        "collections: {near: {geofences: {moving: 'truck/*'}, distance: 50}}",
                         "publish: !!binary AAAA\nsilence: {? [a] : .nan, <<: {after: 0x10}}",
                         "a: &a [x, x]\nb: &b [*a, *a]\nc: [*b, *b]",
                         "[".repeat(500_000),
