@@ -1,5 +1,6 @@
 package io.hereabouts.connectors.replay;
 
+import io.hereabouts.runtime.table.TimeGuess;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -7,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.hereabouts.runtime.table.CsvSample;
+import io.hereabouts.runtime.table.JsonColumns;
 import io.hereabouts.runtime.table.Names;
 import io.hereabouts.runtime.table.TableSample;
 import java.io.IOException;
@@ -16,7 +18,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -136,9 +137,9 @@ public record MappingGuess(String json, List<String> doubts) {
         Set<String> columns = new LinkedHashSet<>();
         List<Map<String, String>> rows = new ArrayList<>();
         for (String line : text.lines().limit(TableSample.MAX_ROWS).toList()) {
-            Map<String, String> row = new LinkedHashMap<>();
+            Map<String, String> row;
             try {
-                flatten("", ((JsonRow) parser.parse(line)).object(), row);
+                row = JsonColumns.row(((JsonRow) parser.parse(line)).object());
             } catch (BadLineException e) {
                 // The replay will report this line, and the other lines are enough for a guess.
                 continue;
@@ -147,28 +148,6 @@ public record MappingGuess(String json, List<String> doubts) {
             rows.add(row);
         }
         return new TableSample(List.copyOf(columns), rows);
-    }
-
-    /**
-     * Adds all fields of a JSON object to a row. The column of a top-level field is its name, and the column of a
-     * nested field is its JSON Pointer (RFC 6901). A top-level name that begins with a slash is also written as a
-     * pointer, because the name itself would be mistaken for one. Each number of a GeoJSON position is a column.
-     */
-    private static void flatten(String parent, JsonNode object, Map<String, String> row) {
-        object.forEachEntry((name, value) -> {
-            String pointer = parent + "/" + name.replace("~", "~0").replace("/", "~1");
-            if (value.isObject()) {
-                flatten(pointer, value, row);
-            } else if (name.equals("coordinates") && value.path(1).isNumber()) {
-                for (int i = 0; i < value.size(); i++) {
-                    row.put(pointer + "/" + i, value.get(i).asText());
-                }
-            } else {
-                row.put(
-                        parent.isEmpty() && !name.startsWith("/") ? name : pointer,
-                        value.isNull() ? "" : value.asText());
-            }
-        });
     }
 
     /**

@@ -1,7 +1,6 @@
-package io.hereabouts.connectors.replay;
+package io.hereabouts.runtime.table;
 
 import io.hereabouts.model.text.TimeFormat;
-import io.hereabouts.runtime.table.TableSample;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -13,13 +12,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A guess of which columns of a file contain the event time, and in which format. Immutable.
+ * A guess of which columns of a table contain the event time, and in which format. Immutable.
  *
  * @param format a name or a pattern for {@link TimeFormat#of}
  * @param isLocal true if the times have no offset from UTC, so that the user must supply their time zone
  * @param isAmbiguous true if the sampled dates are equally valid with day and month exchanged
  */
-record TimeGuess(List<String> columns, String format, boolean isLocal, boolean isAmbiguous) {
+public record TimeGuess(List<String> columns, String format, boolean isLocal, boolean isAmbiguous) {
 
     private static final String TIME_NAMES = "timestamp datetime time ts tst zeit date datum tag day";
     private static final String DAY_FIRST = "d/M/yyyy";
@@ -37,8 +36,8 @@ record TimeGuess(List<String> columns, String format, boolean isLocal, boolean i
      * Guesses the time columns of a sample. Prefers a date and time in one column, then a date and a time of day in two
      * columns, then a date alone. Returns empty if no format fits more than half of the values.
      */
-    static Optional<TimeGuess> of(TableSample table) {
-        List<String> named = table.named(TIME_NAMES).toList();
+    public static Optional<TimeGuess> of(TableSample table) {
+        List<String> named = namedLikeTimes(table).toList();
         List<String> candidates = Stream.concat(named.stream(), table.columns().stream())
                 .distinct()
                 .filter(table::isFilled)
@@ -60,6 +59,11 @@ record TimeGuess(List<String> columns, String format, boolean isLocal, boolean i
                 .or(() -> named.stream()
                         .flatMap(date -> best(table, List.of(date), DATES).stream())
                         .findFirst());
+    }
+
+    /** Returns the columns whose names suggest a date or a time, with the best match first. */
+    public static Stream<String> namedLikeTimes(TableSample table) {
+        return table.named(TIME_NAMES);
     }
 
     /**
