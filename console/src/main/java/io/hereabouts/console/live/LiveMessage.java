@@ -8,8 +8,8 @@ import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.mqtt.UserProperties;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.runtime.mqtt.PayloadText;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -52,7 +52,7 @@ record LiveMessage(
 
     static LiveMessage of(Mqtt5Publish publish, UserPropertyNames names, Instant at) {
         ByteBuffer payload = publish.getPayload().orElse(ByteBuffer.allocate(0));
-        String text = text(payload);
+        PayloadText text = PayloadText.of(head(payload), payload.remaining() > MAX_LENGTH);
         OptionalLong expiry = publish.getMessageExpiryInterval();
         return new LiveMessage(
                 at,
@@ -65,8 +65,8 @@ record LiveMessage(
                         .map(LiveMessage::cut)
                         .orElse(null),
                 first(values(publish, names.detect()).map(LiveMessage::cut)),
-                text == null ? base64(payload) : text,
-                text == null,
+                text.text(),
+                text.isBinary(),
                 payload.remaining(),
                 first(publish.getUserProperties().asList().stream()
                         .map(each -> List.of(cut(each.getName()), cut(each.getValue())))),
@@ -90,20 +90,6 @@ record LiveMessage(
 
     static Stream<String> values(Mqtt5Publish publish, String name) {
         return UserProperties.values(publish.getUserProperties(), name).stream();
-    }
-
-    /**
-     * Decodes the first {@link #MAX_LENGTH} bytes of a payload as UTF-8, omitting a character that the limit splits.
-     * Returns null if the payload is binary: not valid UTF-8, or with control characters other than white space.
-     */
-    private static @Nullable String text(ByteBuffer payload) {
-        CharBuffer text = CharBuffer.allocate(MAX_LENGTH);
-        if (UTF_8.newDecoder()
-                .decode(head(payload), text, payload.remaining() <= MAX_LENGTH)
-                .isError()) {
-            return null;
-        }
-        return text.flip().chars().anyMatch(c -> c < ' ' && !Character.isWhitespace(c)) ? null : text.toString();
     }
 
     private static String base64(ByteBuffer bytes) {
