@@ -10,6 +10,8 @@ public final class Names {
 
     private static final Pattern WORD_BOUNDARY =
             Pattern.compile("[^\\p{L}\\d]+|(?<=\\p{Ll})(?=\\p{Lu})|(?<=\\p{L})(?=\\d)");
+    private static final Pattern VALUE_SEGMENT = Pattern.compile("(?<=.)/value$");
+    private static final Pattern ACCENT = Pattern.compile("\\p{M}");
     private static final int MAX_NOUN_LENGTH = 60;
 
     private Names() {}
@@ -41,10 +43,11 @@ public final class Names {
     static List<String> words(String column) {
         String name = column;
         if (column.startsWith("/")) {
-            String pointer = column.replaceFirst("(?<=.)/value$", "");
+            String pointer = VALUE_SEGMENT.matcher(column).replaceFirst("");
             name = pointer.substring(pointer.lastIndexOf('/') + 1);
         }
-        String plain = Normalizer.normalize(name, Normalizer.Form.NFD).replaceAll("\\p{M}", "");
+        String plain =
+                ACCENT.matcher(Normalizer.normalize(name, Normalizer.Form.NFD)).replaceAll("");
         return WORD_BOUNDARY
                 .splitAsStream(plain)
                 .filter(word -> !word.isEmpty())
