@@ -1,6 +1,5 @@
 package io.hereabouts.connectors.replay;
 
-import io.hereabouts.runtime.table.TimeGuess;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +10,7 @@ import io.hereabouts.runtime.table.CsvSample;
 import io.hereabouts.runtime.table.JsonColumns;
 import io.hereabouts.runtime.table.Names;
 import io.hereabouts.runtime.table.TableSample;
+import io.hereabouts.runtime.table.TimeGuess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

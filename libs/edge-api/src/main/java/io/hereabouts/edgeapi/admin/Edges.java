@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Edges {
 
     /**
-     * One page of a list that is merged from all edges, ordered by edge and then by client id.
+     * One page of a list that is merged from all edges. Clients and subscriptions are ordered by edge and client id.
      *
      * @param total the length of the whole list
      * @param unreachable the edges that did not answer and are missing from the list, each with the reason
@@ -85,6 +85,27 @@ public final class Edges {
                 client == null ? Map.of() : Map.of("client", client),
                 paging,
                 new TypeReference<>() {});
+    }
+
+    /**
+     * Lists the messages without an entity that the edges have kept. Each edge sends its rarest messages first, so the
+     * list takes one message from each edge in turn.
+     */
+    public Listing<Unrecognized> unrecognized() {
+        Map<String, String> unreachable = new TreeMap<>();
+        List<Page<Unrecognized>> pages = askAll("/devices/unrecognized", Map.of()).stream()
+                .map(answer -> page(answer, new TypeReference<Page<Unrecognized>>() {}, unreachable))
+                .toList();
+        List<Unrecognized> items = new ArrayList<>();
+        int longest = pages.stream().mapToInt(page -> page.items().size()).max().orElse(0);
+        for (int i = 0; i < longest; i++) {
+            for (Page<Unrecognized> page : pages) {
+                if (i < page.items().size()) {
+                    items.add(page.items().get(i));
+                }
+            }
+        }
+        return new Listing<>(pages.stream().mapToInt(Page::total).sum(), items, unreachable);
     }
 
     /**
@@ -157,13 +178,7 @@ public final class Edges {
      */
     private <T> Listing<T> list(String path, Map<String, String> query, Paging paging, TypeReference<Page<T>> type) {
         Map<String, String> unreachable = new TreeMap<>();
-        Function<Answer, Page<T>> read = answer -> {
-            if (answer.isOk() || answer.isRefusal()) {
-                return answer.as(type);
-            }
-            unreachable.put(answer.edge().name(), answer.body());
-            return new Page<>(0, List.of());
-        };
+        Function<Answer, Page<T>> read = answer -> page(answer, type, unreachable);
         List<CompletableFuture<Answer>> parts = new ArrayList<>();
         int total = 0;
         for (Answer counted : askAll(path, paged(query, new Paging(0, 0)))) {
@@ -179,6 +194,15 @@ public final class Edges {
         AnswerBudget budget = AnswerBudget.ofPage(EdgeClient.JSON);
         parts.forEach(part -> items.addAll(budget.take(read.apply(part.join()).items().stream())));
         return new Listing<>(total, items, unreachable);
+    }
+
+    /** Parses an edge's part of a list. An edge that has not answered is added to {@code unreachable} instead. */
+    private static <T> Page<T> page(Answer answer, TypeReference<Page<T>> type, Map<String, String> unreachable) {
+        if (answer.isOk() || answer.isRefusal()) {
+            return answer.as(type);
+        }
+        unreachable.put(answer.edge().name(), answer.body());
+        return new Page<>(0, List.of());
     }
 
     private static Map<String, String> paged(Map<String, String> query, Paging paging) {

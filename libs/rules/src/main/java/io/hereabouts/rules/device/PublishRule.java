@@ -2,6 +2,7 @@ package io.hereabouts.rules.device;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Template;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.util.HashMap;
@@ -53,6 +54,15 @@ public final class PublishRule {
         written.refuseUnknownKeys();
     }
 
+    /**
+     * Parses one rule in YAML or JSON.
+     *
+     * @throws InvalidDocumentException with the line and the reason of each error
+     */
+    public static PublishRule parse(String yaml) throws InvalidDocumentException {
+        return StrictObject.readYaml(yaml, "the keys 'topic', 'entity' and 'location'", PublishRule::new);
+    }
+
     private Template template(String text) {
         Template template = Template.parse(text);
         template.variables().forEach(name -> variables.put(name, variable(name)));
@@ -82,8 +92,8 @@ public final class PublishRule {
         }
     }
 
-    @Nullable
-    Match match(DeviceMessage message) {
+    /** Applies the rule to a message. Returns null if the rule does not match the message. */
+    public @Nullable Match match(DeviceMessage message) {
         List<String> levels = topic.match(message.topic);
         return levels != null && agrees(levels, CLIENT, message.client) && agrees(levels, USER, message.user)
                 ? new Match(message, levels)
@@ -112,6 +122,11 @@ public final class PublishRule {
         /** Returns a readable name of the rule, such as {@code publish[0] (tele/{device}/#)}. */
         public String rule() {
             return path + " (" + topic + ")";
+        }
+
+        /** Returns the {@code topic} of the rule. */
+        public String pattern() {
+            return topic.toString();
         }
 
         /** Returns whether the rule defines an entity id, even if this message lacks a value for that id. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * more. At most one wildcard has a variable length, so matching takes time linear in the length of the topic name.
  * Immutable.
  */
-final class TopicPattern {
+public final class TopicPattern {
 
     private static final Pattern VARIABLE = Pattern.compile("\\{([\\w-]+)(\\.\\.\\.)?}");
 
@@ -39,7 +39,7 @@ final class TopicPattern {
      *
      * @throws IllegalArgumentException if the pattern is invalid
      */
-    TopicPattern(String source) {
+    public TopicPattern(String source) {
         this.source = TopicFilter.parse(source).value();
         for (String level : source.split("/", -1)) {
             levels.add(level(level));
@@ -72,6 +72,11 @@ final class TopicPattern {
         };
     }
 
+    /** Returns the names of the wildcards that have one, in order. */
+    public List<String> variables() {
+        return List.copyOf(variables);
+    }
+
     /** Returns the index of a variable's value in the result of {@link #match}, or -1 if there is no such variable. */
     int indexOf(String variable) {
         return variables.indexOf(variable);
@@ -80,8 +85,7 @@ final class TopicPattern {
     /**
      * Matches a topic name, and returns the values of the named wildcards in order. Returns null if it does not match.
      */
-    @Nullable
-    List<String> match(String topic) {
+    public @Nullable List<String> match(String topic) {
         List<String> values = new ArrayList<>();
         int from = 0;
         for (int i = 0; i < levels.size(); i++) {

@@ -21,8 +21,9 @@ public record PayloadText(String text, boolean isBinary) {
      */
     public static PayloadText of(ByteBuffer bytes, boolean isCut) {
         CharBuffer text = CharBuffer.allocate(bytes.remaining());
-        boolean isBinary = UTF_8.newDecoder().decode(bytes.duplicate(), text, !isCut).isError()
-                || text.flip().chars().anyMatch(c -> c < ' ' && !Character.isWhitespace(c));
+        boolean isBinary =
+                UTF_8.newDecoder().decode(bytes.duplicate(), text, !isCut).isError()
+                        || text.flip().chars().anyMatch(c -> c < ' ' && !Character.isWhitespace(c));
         return new PayloadText(
                 (isBinary ? UTF_8.decode(Base64.getEncoder().encode(bytes.duplicate())) : text).toString(), isBinary);
     }

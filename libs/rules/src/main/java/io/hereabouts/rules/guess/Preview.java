@@ -1,0 +1,94 @@
+package io.hereabouts.rules.guess;
+
+import io.hereabouts.edgeapi.admin.SampleMessage;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Decimals;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.PublishRule;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a publish rule reads from one message. A value that the rule does not read is null. Immutable.
+ *
+ * @param matches whether the rule's topic pattern matches the message
+ * @param position the position for people, such as {@code 49.4° N, 8.6° E}, in which exchanged numbers stand out
+ * @param accuracy the accuracy in meters
+ * @param time the time of the fix, in the format of RFC 3339
+ * @param problems what the rule cannot read, and what it reads but is probably wrong, as whole sentences
+ */
+public record Preview(
+        boolean matches,
+        @Nullable String entity,
+        @Nullable Double lon,
+        @Nullable Double lat,
+        @Nullable String position,
+        @Nullable Float accuracy,
+        @Nullable String time,
+        List<String> problems) {
+
+    /** Less than any difference between two time zones, so that a wrong zone is noticed. */
+    private static final Duration PLAUSIBLE_DELAY = Duration.ofMinutes(10);
+
+    public Preview {
+        problems = List.copyOf(problems);
+    }
+
+    /** Applies a rule to a message. */
+    public static Preview of(PublishRule rule, SampleMessage message) {
+        long arrival = Instant.parse(message.at()).toEpochMilli();
+        PublishRule.Match match = rule.match(
+                new DeviceMessage(message.topic(), message.bytes(), message.client(), message.user(), arrival));
+        if (match == null) {
+            String problem = "The rule does not match the topic name " + message.topic() + ".";
+            return new Preview(false, null, null, null, null, null, null, List.of(problem));
+        }
+        List<String> problems = new ArrayList<>();
+        PublishRule.Missing missing =
+                (value, reason) -> problems.add("The rule reads no " + value + ": " + reason + ".");
+        EntityId entity = match.entity(missing);
+        ReportedLocation fix = match.location(missing);
+        if (message.truncated() && !problems.isEmpty()) {
+            problems.add("Only the beginning of the payload was kept, so the rule may still work on whole messages.");
+        }
+        String id = entity == null ? null : entity.value();
+        if (fix == null) {
+            return new Preview(true, id, null, null, null, null, null, problems);
+        }
+        fix.time().ifPresent(time -> checkTime(Duration.ofMillis(arrival - time), problems));
+        return new Preview(
+                true,
+                id,
+                fix.location().lon(),
+                fix.location().lat(),
+                describe(fix.location()),
+                fix.accuracy() == 0 ? null : fix.accuracy(),
+                fix.time().isEmpty() ? null : Timestamps.format(fix.time().getAsLong()),
+                problems);
+    }
+
+    private static void checkTime(Duration age, List<String> problems) {
+        Duration size = age.abs();
+        if (size.compareTo(PLAUSIBLE_DELAY) > 0) {
+            long minutes = size.plusSeconds(30).toMinutes();
+            String amount = size.toDays() > 1
+                    ? size.toDays() + " days"
+                    : minutes >= 120 ? minutes / 60 + " hours" : minutes + " minutes";
+            problems.add("The time is " + amount + (age.isNegative() ? " after" : " before")
+                    + " the arrival of the message. Check the field, its format and its time zone.");
+        }
+    }
+
+    private static String describe(Location at) {
+        return Decimals.format(Math.abs(at.lat()))
+                + (at.lat() < 0 ? "° S, " : "° N, ")
+                + Decimals.format(Math.abs(at.lon()))
+                + (at.lon() < 0 ? "° W" : "° E");
+    }
+}

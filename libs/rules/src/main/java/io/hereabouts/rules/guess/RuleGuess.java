@@ -1,0 +1,210 @@
+package io.hereabouts.rules.guess;
+
+import io.hereabouts.edgeapi.admin.SampleMessage;
+import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.rules.device.PublishRule;
+import io.hereabouts.rules.device.TopicPattern;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.table.JsonColumns;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A guessed publish rule for messages that have no entity. The rule is always valid, whatever the messages contain.
+ * Immutable.
+ *
+ * @param topic the topic pattern of the rule
+ * @param messages about how many messages without an entity have matched the pattern
+ * @param last when the last of these messages was received, in the format of RFC 3339
+ * @param failure why the existing rule with this pattern has derived no entity; null if there is no such rule
+ * @param rule the keys and values of the rule
+ * @param yaml the same rule as one line of YAML
+ * @param doubts the uncertain guesses that the user should check, as whole sentences
+ * @param samples a few of the messages, beginning with the one from which the rule was guessed
+ */
+public record RuleGuess(
+        String topic,
+        long messages,
+        String last,
+        @Nullable String failure,
+        Map<String, Object> rule,
+        String yaml,
+        List<String> doubts,
+        List<Sample> samples) {
+
+    /** A message, and what the guessed rule reads from it. */
+    public record Sample(SampleMessage message, Preview preview) {}
+
+    private static final int MAX_MESSAGES = 512;
+    private static final int MAX_GUESSES = 100;
+    private static final int MAX_SAMPLES = 5;
+
+    private static final Pattern ACCURACY =
+            Pattern.compile("(?i)(h|horizontal|gps|position|location)?_?acc(uracy)?(_?m|_?meters)?");
+
+    /** Vehicles also call their acceleration and the state of their ignition {@code acc}, and both are smaller. */
+    private static final double MIN_ACC_METERS = 3;
+
+    private record Located(Example example, PositionGuess position) {}
+
+    /**
+     * Groups messages by topic pattern, and guesses a rule for each pattern. Returns the rules with a location first,
+     * and the rules without an entity last.
+     *
+     * @param messages the most important first, because only 512 messages and 100 patterns are examined
+     */
+    public static List<RuleGuess> of(List<Unrecognized> messages) {
+        List<Example> examples =
+                messages.stream().limit(MAX_MESSAGES).map(Example::of).toList();
+        return PatternGuess.group(examples).entrySet().stream()
+                .limit(MAX_GUESSES)
+                .map(group -> guess(group.getKey(), group.getValue()))
+                .sorted(Comparator.comparing((RuleGuess guess) -> -guess.rule().size())
+                        .thenComparing(RuleGuess::topic))
+                .toList();
+    }
+
+    private static RuleGuess guess(String pattern, List<Example> unsorted) {
+        List<Example> examples = unsorted.stream()
+                .sorted(Comparator.comparing(Example::at).reversed())
+                .toList();
+        Optional<Located> located = locate(examples);
+        Example example = located.map(Located::example)
+                .or(() ->
+                        examples.stream().filter(each -> each.json().isObject()).findFirst())
+                .orElse(examples.get(0));
+        String failure = examples.stream()
+                .map(each -> each.source().failure())
+                .filter(Objects::nonNull)
+                .map(Unrecognized.Failure::reason)
+                .findFirst()
+                .orElse(null);
+        List<String> doubts = new ArrayList<>();
+        if (failure != null) {
+            doubts.add("A rule with this topic pattern exists, but reads no entity from these messages: " + failure
+                    + ". Replacing that rule also affects the messages for which it works.");
+        }
+        Map<String, Object> rule = rule(pattern, example, examples, located.map(Located::position), doubts);
+        String yaml = yaml(rule);
+        return new RuleGuess(
+                pattern,
+                examples.stream().mapToLong(each -> each.source().count()).sum(),
+                examples.get(0).message().at(),
+                failure,
+                Collections.unmodifiableMap(rule),
+                yaml,
+                List.copyOf(doubts),
+                samples(parse(yaml), example, examples));
+    }
+
+    /** Finds the first message with a fix, or else the first message with fields for a position. */
+    private static Optional<Located> locate(List<Example> examples) {
+        Optional<Located> first = Optional.empty();
+        for (Example example : examples) {
+            Optional<Located> located = PositionGuess.of(example).map(position -> new Located(example, position));
+            if (located.isPresent() && located.get().position().isFix()) {
+                return located;
+            }
+            first = first.or(() -> located);
+        }
+        return first;
+    }
+
+    private static Map<String, Object> rule(
+            String pattern, Example example, List<Example> all, Optional<PositionGuess> position, List<String> doubts) {
+        Map<String, Object> rule = new LinkedHashMap<>(Map.of("topic", pattern));
+        Optional<Convention> convention =
+                example.source().failure() == null ? Convention.ofPattern(pattern) : Optional.empty();
+        String entity = convention.isPresent()
+                ? convention.get().entity()
+                : new EntityGuess(new TopicPattern(pattern), example, all, position.isPresent(), doubts).template();
+        if (entity == null) {
+            doubts.add("These messages seem to be commands or metadata, so the rule leaves them without an entity.");
+            return rule;
+        }
+        rule.put("entity", entity);
+        convention.map(Convention::doubt).ifPresent(doubts::add);
+        if (pattern.startsWith("{") || pattern.startsWith("+")) {
+            doubts.add("The topic pattern matches any first level. Check that it matches no unrelated messages.");
+        }
+        position.ifPresentOrElse(
+                found -> rule.put("location", location(example, found, doubts)),
+                () -> doubts.add(whyNoPosition(example) + ". The entity is then where the world model has it, so"
+                        + " \"entity\" must produce the ids of the world model."));
+        return rule;
+    }
+
+    private static String whyNoPosition(Example example) {
+        if (example.message().truncated()) {
+            return "The payload is larger than " + (SampleMessage.MAX_PAYLOAD_BYTES >> 10)
+                    + " KiB, so it was not searched for a position";
+        }
+        if (example.json().isArray()) {
+            return "The payload is a list, but a rule reads only one position from a message";
+        }
+        return example.message().binary()
+                ? "The payload is binary, so a rule cannot read a position from it"
+                : "No position was found in the payload";
+    }
+
+    private static Map<String, String> location(Example example, PositionGuess position, List<String> doubts) {
+        Map<String, String> location = new LinkedHashMap<>();
+        location.put("lon", position.lon());
+        location.put("lat", position.lat());
+        doubts.addAll(position.doubts());
+        FixTimeGuess.of(example).ifPresent(time -> doubts.addAll(time.addTo(location, example)));
+        example.fields().columns().stream()
+                .filter(column -> ACCURACY.matcher(Example.name(column)).matches())
+                .filter(column -> PositionGuess.number(example.value(column))
+                        >= (Example.name(column).equalsIgnoreCase("acc") ? MIN_ACC_METERS : 0))
+                .findFirst()
+                .ifPresent(column -> location.put("accuracy", JsonColumns.pointer(column)));
+        return Collections.unmodifiableMap(location);
+    }
+
+    private static List<Sample> samples(PublishRule rule, Example first, List<Example> all) {
+        List<SampleMessage> messages = new ArrayList<>(List.of(first.message()));
+        all.forEach(each -> messages.add(each.message()));
+        Set<List<String>> seen = new HashSet<>();
+        return messages.stream()
+                .filter(message -> seen.add(List.of(message.topic(), message.client(), message.payload())))
+                .limit(MAX_SAMPLES)
+                .map(message -> new Sample(message, Preview.of(rule, message)))
+                .toList();
+    }
+
+    private static PublishRule parse(String yaml) {
+        try {
+            return PublishRule.parse(yaml);
+        } catch (InvalidDocumentException e) {
+            throw new IllegalStateException("Guessed an invalid rule " + yaml + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Writes a mapping or a text in the flow style of YAML. */
+    private static String yaml(Object value) {
+        if (value instanceof Map<?, ?> members) {
+            return members.entrySet().stream()
+                    .map(member -> member.getKey() + ": " + yaml(member.getValue()))
+                    .collect(Collectors.joining(", ", "{", "}"));
+        }
+        String text = value.toString();
+        if (text.matches("/[\\w/]+")) {
+            return text;
+        }
+        return text.contains("'") && !text.contains("\"") && !text.contains("\\")
+                ? '"' + text + '"'
+                : "'" + text.replace("'", "''") + "'";
+    }
+}
