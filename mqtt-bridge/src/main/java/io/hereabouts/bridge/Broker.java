@@ -8,6 +8,7 @@ import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
+import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.diagnostics.AccessChecks;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.event.Events;
@@ -39,6 +40,7 @@ import io.hereabouts.bridge.will.WillWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Builds and starts the features that an ordinary edge and a field edge have in common: sessions, subscribing, wills,
@@ -59,6 +61,7 @@ public final class Broker {
     private final Publishing publishing;
     private final StatusTopics statuses;
     private final NamedSubscriptions named;
+    private final UnrecognizedMessages unrecognized;
     private final SessionService sessions;
     private final SubscriptionService subscribing;
     private final ClientReports clients;
@@ -99,6 +102,9 @@ public final class Broker {
         this.publishing = publishing;
         this.statuses = new StatusTopics(config, loop, interests, subscriptions.table(), table, outboxes::sendUnstored);
         this.named = new NamedSubscriptions(loop, metrics, devices, security, subscriptions.table());
+        this.unrecognized = new UnrecognizedMessages(
+                devices::current, loop.clock(), ThreadLocalRandom.current().nextLong());
+        devices.onChange(unrecognized::rulesChanged);
         var authorizer = new SessionAuthorizer(config, loop, metrics, security, table, subscriptions.table());
         var wills = new WillWriter(fencing, config, loop, metrics, publishing, security::mayPublishWill);
         var sessionHandling = new Sessions(
@@ -169,7 +175,7 @@ public final class Broker {
 
     /** Creates the HTTP routes for operators. */
     public EdgeRoutes routes(Optional<FieldEdges> fieldEdges) {
-        return new EdgeRoutes(health, config, metrics, security, sessions, clients, fieldEdges);
+        return new EdgeRoutes(health, config, metrics, security, sessions, clients, unrecognized, fieldEdges);
     }
 
     /**
@@ -186,6 +192,7 @@ public final class Broker {
                 metrics,
                 security,
                 devices,
+                unrecognized,
                 sessions,
                 publishing,
                 subscribing,

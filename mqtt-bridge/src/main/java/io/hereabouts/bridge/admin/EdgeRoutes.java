@@ -2,6 +2,7 @@ package io.hereabouts.bridge.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -16,6 +17,7 @@ import io.hereabouts.edgeapi.admin.EdgeSummary;
 import io.hereabouts.edgeapi.admin.Paging;
 import io.hereabouts.edgeapi.admin.Paging.Page;
 import io.hereabouts.edgeapi.admin.SubscriptionInfo;
+import io.hereabouts.edgeapi.admin.Unrecognized;
 import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
@@ -61,6 +63,7 @@ public final class EdgeRoutes {
     private final HttpAuthenticator authenticator;
     private final SessionService sessions;
     private final ClientReports clients;
+    private final UnrecognizedMessages unrecognized;
     private final Optional<FieldEdges> fieldEdges;
 
     /** The limit on concurrent requests, which keeps some threads of the endpoint free for health checks. */
@@ -73,6 +76,7 @@ public final class EdgeRoutes {
             Security security,
             SessionService sessions,
             ClientReports clients,
+            UnrecognizedMessages unrecognized,
             Optional<FieldEdges> fieldEdges) {
         this.health = health;
         this.metrics = metrics;
@@ -80,6 +84,7 @@ public final class EdgeRoutes {
         this.authenticator = new HttpAuthenticator(security.access(), security.audit());
         this.sessions = sessions;
         this.clients = clients;
+        this.unrecognized = unrecognized;
         this.fieldEdges = fieldEdges;
     }
 
@@ -100,6 +105,7 @@ public final class EdgeRoutes {
                 route((caller, query) -> query.containsKey("id") ? client(caller, query) : list(caller, query)));
         endpoint.serve(
                 "GET", "/subscriptions", List.of("edge", "client", "offset", "limit"), route(this::subscriptions));
+        endpoint.serve("GET", "/devices/unrecognized", List.of("edge"), route((caller, query) -> unrecognized(caller)));
         List<String> ofClient = List.of("edge", "id");
         endpoint.serve(
                 "POST", "/clients/disconnect", ofClient, route((caller, query) -> disconnect(caller, query, false)));
@@ -170,6 +176,12 @@ public final class EdgeRoutes {
         requireOwnOrAdminister(caller, Optional.ofNullable(client).flatMap(sessions.directory()::find));
         return bounded(clients.subscriptions(
                 client, Paging.parse(query.get("offset"), query.get("limit")), Disclosure.to(caller)));
+    }
+
+    private Page<Unrecognized> unrecognized(Caller caller) {
+        caller.require(Permission.ADMINISTER);
+        List<Unrecognized> all = unrecognized.list();
+        return bounded(new Page<>(all.size(), all));
     }
 
     private static <T> Page<T> bounded(Page<T> page) {

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
+import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.publish.Publishing;
@@ -79,6 +80,7 @@ public final class Connections implements AutoCloseable {
             EdgeMetrics metrics,
             Security security,
             Devices devices,
+            UnrecognizedMessages unrecognized,
             SessionService sessions,
             Publishing publishing,
             SubscriptionService subscriptions,
@@ -97,7 +99,7 @@ public final class Connections implements AutoCloseable {
         this.fieldEdges = fieldEdges;
         this.refusals = new Refusals(metrics, security.audit());
         this.authenticator = security.access().map(access -> new Authenticator(access, refusals));
-        this.reader = new PublicationReader(config, clock, metrics, security, publishing, devices);
+        this.reader = new PublicationReader(config, clock, metrics, security, publishing, devices, unrecognized);
         this.subscribeRules = new SubscribeRules(config.descriptors(), config.names(), named, security);
         this.parsers = Executors.newFixedThreadPool(
                 Runtime.getRuntime().availableProcessors(), DaemonThreads.named(config.clientId("parser")));

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.publish.PublishRules;
@@ -71,6 +72,7 @@ final class PublicationReader {
     private final Security security;
     private final Publishing publishing;
     private final Devices devices;
+    private final UnrecognizedMessages unrecognized;
 
     PublicationReader(
             EdgeConfig config,
@@ -78,7 +80,8 @@ final class PublicationReader {
             EdgeMetrics metrics,
             Security security,
             Publishing publishing,
-            Devices devices) {
+            Devices devices,
+            UnrecognizedMessages unrecognized) {
         this.edge = config.edge();
         this.names = config.names();
         this.reserved = names.reserved();
@@ -87,6 +90,7 @@ final class PublicationReader {
         this.security = security;
         this.publishing = publishing;
         this.devices = devices;
+        this.unrecognized = unrecognized;
     }
 
     UserPropertyNames names() {
@@ -99,11 +103,18 @@ final class PublicationReader {
      * @throws RefusedException if the message is invalid, or if the client may not publish it
      */
     Authorized authorize(Client client, ApplicationMessage message) throws RefusedException {
+        return authorize(client, message, /* isWill= */ false);
+    }
+
+    private Authorized authorize(Client client, ApplicationMessage message, boolean isWill) throws RefusedException {
         String topic = message.topic();
         PublishRules.checkTopicNames(topic, message.responseTopic());
         PublishRule.Match rule = matchRule(client, message);
         List<String> sent = message.properties().values(names.entity());
         EntityId ofRule = rule == null || !sent.isEmpty() ? null : rule.entity(this::countMissing);
+        if (sent.isEmpty() && ofRule == null && !isWill && (rule == null || rule.isAboutEntity())) {
+            noteUnrecognized(client, message);
+        }
         String key = publishing
                 .rules()
                 .keyOf(
@@ -115,15 +126,29 @@ final class PublicationReader {
     }
 
     /**
+     * Offers a message without an entity to the administrators. That happens before the ACL is checked, because a
+     * device whose grant requires an entity is refused until it has a rule. A message with a geofence is only for the
+     * clients inside it, and an empty retained message only clears an earlier one.
+     */
+    private void noteUnrecognized(Client client, ApplicationMessage message) {
+        if (message.properties().first(names.geofence()).isEmpty()
+                && (message.payload().hasRemaining() || !message.retain())
+                && hasGrantOn(client, message.topic())) {
+            unrecognized.add(message.topic(), client.id(), client.user(), message.payload());
+        }
+    }
+
+    private static boolean hasGrantOn(Client client, String topic) {
+        return client.acl().map(acl -> acl.hasPublishGrantOn(topic)).orElse(true);
+    }
+
+    /**
      * Returns the device rule that matches the message, or null. A rule may parse the payload, so no rule is tried
      * unless the client has a grant to publish to the topic name.
      */
     private PublishRule.@Nullable Match matchRule(Client client, ApplicationMessage message) {
         DeviceRules file = devices.current();
-        if (file.publish().isEmpty()
-                || !client.acl()
-                        .map(acl -> acl.hasPublishGrantOn(message.topic()))
-                        .orElse(true)) {
+        if (file.publish().isEmpty() || !hasGrantOn(client, message.topic())) {
             return null;
         }
         return file.match(new DeviceMessage(
@@ -203,7 +228,7 @@ final class PublicationReader {
         if (topic.equals(ConnectionLocation.TOPIC) || topic.startsWith("$SYS/")) {
             return null;
         }
-        Authorized authorized = authorize(client, will.message());
+        Authorized authorized = authorize(client, will.message(), /* isWill= */ true);
         String key = authorized.key();
         Publication publication = publishing.points().locate(key, record(authorized, placement(authorized)));
         publishing.checkRetained(client.chargedUser(), key, publication);
