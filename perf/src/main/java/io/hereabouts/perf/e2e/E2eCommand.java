@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             SubscribeBenchmark.class,
             GeofencesBenchmark.class,
             TrackerBenchmark.class,
+            DevicesBenchmark.class,
             ConnectionsBenchmark.class,
             BerlinBenchmark.class
         },

@@ -3,6 +3,9 @@ package io.hereabouts.perf.harness;
 import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.runtime.ops.OpsAddress;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.testkit.process.ParentProcess;
@@ -32,7 +35,8 @@ public final class ChildMain {
 
     /**
      * The stack of {@code hereabouts up} without the console, and with a tracker only if {@code rules.file} is set,
-     * so that a benchmark can tell what the tracker costs. The further arguments are its settings.
+     * so that a benchmark can tell what the tracker costs. The further arguments are its settings. If they include
+     * {@code console.port}, the console runs too.
      */
     static final String STACK = "stack";
 
@@ -84,7 +88,14 @@ public final class ChildMain {
         if (settings.rules().file().isPresent()) {
             stack.startTracker(new SimpleMeterRegistry());
         }
-        ready(Map.of("kafka", stack.kafkaServers(), "mqtt", stack.mqttPort()), stack::close);
+        Map<String, Object> endpoints = new HashMap<>(Map.of("kafka", stack.kafkaServers(), "mqtt", stack.mqttPort()));
+        if (given.containsKey("console.port")) {
+            // The console needs the edge's HTTP routes. They end with the process.
+            stack.serve(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of())));
+            endpoints.put(
+                    "console", stack.startConsole(new SimpleMeterRegistry()).port());
+        }
+        ready(endpoints, stack::close);
     }
 
     private static void ready(Map<String, ?> endpoints, Runnable close) {

@@ -85,6 +85,14 @@ class BenchmarksIT {
     }
 
     @Test
+    void shouldWatchForUnrecognizedDevices() throws Exception {
+        Result result = Benchmarks.run("e2e devices --topics 50 --publishers 4" + TINY_LOAD);
+
+        assertThat(result.invariants()).contains(new Invariant("the watched load is listed", 1, 1));
+        assertThat(result.figures()).extracting(Measurement::of).contains("deliveries/s, watched ÷ ignored");
+    }
+
+    @Test
     void shouldCompleteEveryCaseWithManyDevices() throws Exception {
         Result result = Benchmarks.run(
                 "e2e connections --devices 30 --publishers 8 --overload-seconds 1 --sessions 100" + TINY_LOAD,
