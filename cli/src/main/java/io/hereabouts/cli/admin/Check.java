@@ -14,6 +14,8 @@ record Check(String name, State state, String detail, long millis) {
 
     enum State {
         OK,
+        /** Nothing is wrong, but the user may want to act on the finding. */
+        HINT,
         /** The system works, but the operator should look at the finding. */
         WARNING,
         FAILED,

@@ -7,11 +7,11 @@ import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.expansion.LeaseHolder;
 import io.hereabouts.cli.launcher.LatestEntity;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.edgeapi.admin.EdgeClient;
 import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.kafka.Durability;
-import io.hereabouts.runtime.kafka.EdgeRegistry;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.mqtt.MqttFailures;
@@ -53,6 +53,7 @@ final class Doctor {
     private final Map<String, String> failedBecauseOf = new HashMap<>();
 
     private Optional<PhysicalEntity> entity = Optional.empty();
+    private List<EdgeClient> leased = List.of();
 
     Doctor(Wiring wiring, MqttOptions mqtt) {
         this.wiring = wiring;
@@ -87,6 +88,7 @@ final class Doctor {
             checks.add(new RulesCheck(wiring).run());
             checks.addAll(WebhookChecks.run(wiring));
         }
+        DevicesCheck.run(edges()).ifPresent(checks::add);
         return checks;
     }
 
@@ -162,12 +164,13 @@ final class Doctor {
     private String leases() throws FailedException {
         try (EdgesLog log = new EdgesLog(wiring.kafka(), "hereabouts-doctor", wiring.topics())) {
             List<LeaseHolder> all = LeaseHolder.all(log, wiring.router().edgeTimeout());
+            leased = Edges.leased(log.registry(), wiring.router().edgeTimeout());
             List<LeaseHolder> silent =
                     all.stream().filter(LeaseHolder::isSilent).toList();
             if (!silent.isEmpty()) {
                 throw new FailedException(LeaseHolder.describe(silent));
             }
-            return Plural.of(all.size(), "edge sends", "edges send") + " heartbeats" + readiness(log.registry());
+            return Plural.of(all.size(), "edge sends", "edges send") + " heartbeats" + readiness();
         }
     }
 
@@ -177,12 +180,9 @@ final class Doctor {
      * @return a suffix for the check's text if the edges refuse the request, otherwise an empty string
      * @throws FailedException if an edge is not ready
      */
-    private String readiness(EdgeRegistry leases) throws FailedException {
-        Edges edges = new Edges(
-                Edges.leased(leases, wiring.router().edgeTimeout()),
-                mqtt.credentials().authorization());
+    private String readiness() throws FailedException {
         try {
-            String problems = edges.summaries().stream()
+            String problems = edges().summaries().stream()
                     .filter(edge -> edge.http() != null && !edge.reasons().isEmpty())
                     .map(edge -> "edge " + edge.id() + " is " + EdgesCommand.state(edge))
                     .collect(Collectors.joining("; "));
@@ -193,6 +193,11 @@ final class Doctor {
         } catch (HttpStatusException e) {
             return "; readiness not checked: " + EdgeOptions.advised(e);
         }
+    }
+
+    /** Returns a client of the edges that the check of the leases has found. */
+    private Edges edges() {
+        return new Edges(leased, mqtt.credentials().authorization());
     }
 
     private String world() {

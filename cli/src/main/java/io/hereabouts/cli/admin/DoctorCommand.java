@@ -3,12 +3,14 @@ package io.hereabouts.cli.admin;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.field.FieldStatus;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,7 +29,8 @@ import picocli.CommandLine.Spec;
                     + " field edge answers at http.port, the command checks its uplink, backlog, neighborhood"
                     + " members and peers instead.",
             "Each check prints one line that begins with ok, WARNING, FAILED or skipped. The exit code is"
-                    + " 1 if a check failed."
+                    + " 1 if a check failed. If messages arrive without an entity, a hint follows with guessed rules"
+                    + " for them."
         },
         footer = {
             "# Check the system that 'hereabouts up' runs on this machine.",
@@ -77,7 +80,10 @@ public final class DoctorCommand implements Callable<Integer> {
                         ? FieldDoctor.fetch(settings)
                         : Optional.empty();
         if (field.isPresent()) {
-            return FieldDoctor.examine(field.get());
+            Edges edge = new Edges(
+                    List.of(FieldDoctor.edge(settings)), mqtt.credentials().authorization());
+            return Stream.concat(FieldDoctor.examine(field.get()).stream(), DevicesCheck.run(edge).stream())
+                    .toList();
         }
         return isField ? List.of(FieldDoctor.missing(settings)) : new Doctor(Wiring.of(settings), mqtt).examine();
     }

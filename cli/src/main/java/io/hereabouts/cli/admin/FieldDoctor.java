@@ -25,11 +25,14 @@ final class FieldDoctor {
      */
     static Optional<FieldStatus> fetch(StackSettings settings) {
         try {
-            return Optional.of(EdgeClient.at(url(settings).getAuthority())
-                    .get(FieldStatus.PATH, new TypeReference<FieldStatus>() {}));
+            return Optional.of(edge(settings).get(FieldStatus.PATH, new TypeReference<FieldStatus>() {}));
         } catch (HttpStatusException | IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    static EdgeClient edge(StackSettings settings) {
+        return EdgeClient.at(url(settings).getAuthority());
     }
 
     static Check missing(StackSettings settings) {

@@ -30,9 +30,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints for operators: {@code /api/edges}, {@code /api/clients}, {@code /api/subscriptions} and
- * {@code /api/explain}. It finds the running edges by their leases in Kafka, and calls their HTTP routes with the
- * caller's credentials. Thread-safe.
+ * The endpoints for operators: {@code /api/edges}, {@code /api/clients}, {@code /api/subscriptions},
+ * {@code /api/devices} and {@code /api/explain}. It finds the running edges by their leases in Kafka, and calls their
+ * HTTP routes with the caller's credentials. Thread-safe.
  */
 public final class OperationsApi implements AutoCloseable {
 
@@ -99,6 +99,7 @@ public final class OperationsApi implements AutoCloseable {
             return null;
         });
         routes.addSelfAuthorizing(POST, "/api/explain", this::explain);
+        new DevicesApi(this::edges, Clock.systemUTC()).addTo(routes);
     }
 
     private Edges edges(Request request) {

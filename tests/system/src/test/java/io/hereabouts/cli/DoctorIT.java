@@ -251,6 +251,22 @@ class DoctorIT {
     }
 
     @Test
+    @Order(3)
+    void shouldHintAtARuleForAnUnrecognizedDeviceButNotAtPlainMessages() throws Exception {
+        try (MqttTestClient device = MqttTestClient.connected(mqttPort, "device")) {
+            device.publish("cars/17", MqttQos.AT_LEAST_ONCE, "{\"lat\":49.4,\"lon\":8.6}");
+            device.publish("zigbee2mqtt/bridge/state", MqttQos.AT_LEAST_ONCE, "online");
+        }
+
+        CommandResult result = run("doctor", "-p", String.valueOf(mqttPort));
+
+        assertThat(result.code()).as(result.out()).isZero();
+        assertThat(result.out())
+                .contains("- {topic: 'cars/{device}', entity: 'car/{device}'", "the position 49.4° N, 8.6° E")
+                .doesNotContain("zigbee2mqtt", "hereabouts-doctor");
+    }
+
+    @Test
     @Order(4)
     void shouldSayWhichTopicsAreMissing() throws Exception {
         CommandResult other = run("doctor", "-p", String.valueOf(mqttPort), "--set", "topics.prefix=other.");

@@ -52,7 +52,8 @@ class FieldCommandsIT {
             assertThat(doctor.code()).isZero();
             assertThat(doctor.out())
                     .contains(
-                            "bus-7", "WARNING  uplink", "last contact: never", "1 publication waits", "in range: none");
+                            "bus-7", "WARNING  uplink", "last contact: never", "1 publication waits", "in range: none")
+                    .containsPattern("hint +devices .*\\R  - \\{topic: 'a', ");
         }
         Files.writeString(directory.resolve("field/journal/CURRENT"), "damaged");
         try (Component edge =

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.password4j.BcryptFunction;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.cli.launcher.EmbeddedStack;
@@ -187,6 +190,59 @@ class AdministrationIT {
     }
 
     @Test
+    void shouldGuessRulesForTheDevicesOfAllEdges() throws Exception {
+        String fix = "{\"lat\":49.4,\"lon\":8.6}";
+        MqttTestClient van = client(first, "van7", "ann").connect();
+        van.publish("gps/van7", AT_LEAST_ONCE, fix);
+        van.publish("gps/van1", AT_LEAST_ONCE, fix, "entity", "van/1");
+        van.publish("gps/van2", AT_LEAST_ONCE, fix, "geofence", "CIRCLE (0 0, 10)");
+        client(second, "van8", "ann").connect().publish("gps/van8", AT_LEAST_ONCE, "\0");
+        MqttTestClient guard = client(second, "new-gate", "guard").connect();
+        for (String refused : List.of("gps/van3", "gates")) {
+            assertThatThrownBy(() -> guard.publish(refused, AT_LEAST_ONCE, fix))
+                    .isInstanceOf(Mqtt5PubAckException.class);
+        }
+
+        JsonNode guess = guess("gps/{device}").orElseThrow();
+
+        assertThat(guess.path("samples").findValuesAsText("entity")).containsExactly("gps/van7", "gps/van8");
+        assertThat(guess.path("samples").findValuesAsText("payload")).containsExactly(fix, "AA==");
+        assertThat(guess("gates")).as("refused only for want of an entity").isPresent();
+        ObjectNode trial = JsonNodeFactory.instance.objectNode();
+        trial.set("message", guess.at("/samples/0/message"));
+        trial.set("rule", guess.path("rule"));
+        assertThat(as("root").expect(200, "POST", "devices/preview", trial.toString()))
+                .isEqualTo(guess.at("/samples/0/preview"));
+        trial.put("rule", "{topic: gps/+, location: {lon: /lat, lat: /lon}}");
+        assertThat(as("root")
+                        .expect(200, "POST", "devices/preview", trial.toString())
+                        .path("position")
+                        .asText())
+                .isEqualTo("8.6° N, 49.4° E");
+        trial.put("rule", "{topic: gps/+, entiti: x}");
+        assertThat(as("root")
+                        .expect(400, "POST", "devices/preview", trial.toString())
+                        .toString())
+                .contains("entiti: unknown key");
+
+        as("root")
+                .expect(
+                        200,
+                        "PUT",
+                        "rules/publish/gps%2F%7Bdevice%7D",
+                        guess.path("rule").toString());
+        await().atMost(Duration.ofSeconds(30)).until(() -> guess("gps/{device}").isEmpty());
+    }
+
+    private Optional<JsonNode> guess(String pattern) throws Exception {
+        return get("devices/unrecognized")
+                .path("guesses")
+                .valueStream()
+                .filter(guess -> guess.path("topic").asText().equals(pattern))
+                .findFirst();
+    }
+
+    @Test
     void shouldServeTheSchemaRegistryWithoutCredentials() throws Exception {
         assertThat(new Http(firstHttp).get("/registry/subjects").body())
                 .contains(topicPrefix + "publications-value", topicPrefix + "deliveries.b-value");
@@ -221,6 +277,7 @@ class AdministrationIT {
                 "GET /clients",
                 "GET /clients?id=boss",
                 "GET /clients?id=none",
+                "GET /devices/unrecognized",
                 "GET /subscriptions",
                 "GET /subscriptions?client=boss",
                 "POST /clients/disconnect?id=boss",

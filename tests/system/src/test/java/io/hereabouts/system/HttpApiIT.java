@@ -395,7 +395,7 @@ class HttpApiIT {
                 "write-world", "\\w+ uploads.*|(PUT|PATCH|DELETE) entities/0",
                 "read-state", "GET (state|overview|events).*|POST state",
                 "administer",
-                        "\\w+ (edges|routers|clients|subscriptions|rules(?!/schema)).*"
+                        "\\w+ (edges|routers|clients|subscriptions|devices|rules(?!/schema)).*"
                                 + "|POST state/forget|DELETE state/0");
         ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
         List<String> withoutPermission = new ArrayList<>();
