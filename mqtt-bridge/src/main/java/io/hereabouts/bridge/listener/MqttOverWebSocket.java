@@ -12,10 +12,13 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -40,6 +43,8 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
                 .subprotocols("mqtt,mqttv3.1")
                 .maxFramePayloadLength(MAX_FRAME_BYTES)
                 .withUTF8Validator(false)
+                // The decoder's Close frame would bypass this handler, which would then send a second one.
+                .closeOnProtocolViolation(false)
                 .build());
     }
 
@@ -53,6 +58,24 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
         } else {
             super.channelRead(ctx, message);
         }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+        if (event instanceof HandshakeComplete) {
+            String decoder = ctx.pipeline().context(WebSocketFrameDecoder.class).name();
+            ctx.pipeline().addBefore(decoder, null, new FirstFrameSplitter());
+        }
+        super.userEventTriggered(ctx, event);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) throws Exception {
+        if (cause instanceof CorruptedWebSocketFrameException violation) {
+            write(ctx, new CloseWebSocketFrame(violation.closeStatus()), ctx.newPromise());
+            ctx.flush();
+        }
+        super.exceptionCaught(ctx, cause);
     }
 
     @Override

@@ -28,6 +28,7 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -167,6 +168,46 @@ abstract class TransportConformance {
             socket.send(lastFragment, Arrays.copyOfRange(conversation, 5, conversation.length));
             assertServed(socket.mqtt());
         }
+    }
+
+    /** §3.2.2.2. The edge answers as soon as the beginning of the frame has arrived, as it does over TCP. */
+    @ParameterizedTest
+    @ValueSource(strings = {"FE EA60", "FF 0000000000100000", "FF 0000000010000000"})
+    void shouldRefuseAConnectThatIsTooLargeWithinItsWebSocketFrame(String length) throws IOException {
+        Socket tcp = Edges.socket(edges.direct, WEBSOCKET);
+        try (RawWebSocket socket = webSocket(tcp)) {
+            tcp.getOutputStream().write(bytes("82 " + length + " 00000000 10 DCD403 'MQTT' 05 02 0000 00 'client'"));
+            expect(socket.mqtt(), "CONNACK 95");
+            assertOneCloseFrame(socket);
+        }
+    }
+
+    /** MQTT-6.0.0-2. */
+    @Test
+    void shouldServeAConversationInOneLargeWebSocketFrame() throws Exception {
+        try (RawMqtt client = open(WEBSOCKET)) {
+            client.send(CONVERSATION.replace("x", "x".repeat(1_500)));
+            assertServed(client);
+        }
+    }
+
+    /** RFC 6455 §5.5.1 and §7.4.1: a frame that is too large, and a frame without a mask. */
+    @ParameterizedTest
+    @CsvSource({"82 FF 0000000010000000 00000000, 03f1", "82 02 C000, 03ea"})
+    void shouldSendOneCloseFrameWithTheFaultOfAFrame(String frame, String status) throws IOException {
+        Socket tcp = Edges.socket(edges.direct, WEBSOCKET);
+        try (RawWebSocket socket = webSocket(tcp)) {
+            exchange(socket.mqtt(), CONNECT, "CONNACK 00");
+            tcp.getOutputStream().write(bytes(frame));
+            assertThat(assertOneCloseFrame(socket).payload()).startsWith(status);
+        }
+    }
+
+    private static Frame assertOneCloseFrame(RawWebSocket socket) throws IOException {
+        Frame close = socket.receive().orElseThrow();
+        assertThat(close.header()).isEqualTo(RawWebSocket.CLOSE);
+        assertThat(socket.receive()).isEmpty();
+        return close;
     }
 
     /** RFC 6455 §5.5.1. */

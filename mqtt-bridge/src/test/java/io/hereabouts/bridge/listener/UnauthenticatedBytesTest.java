@@ -63,11 +63,13 @@ class UnauthenticatedBytesTest {
 
     @Test
     void shouldCloseAConnectionAtItsLimitEvenWithinOneWebSocketFrame() {
+        // The large frame is the second one, because the edge reads the beginning of the first frame at once.
+        byte[] first = ClientBytes.binaryFrame(bytes("10"));
         byte[] header = frameHeader(3 << 20);
         int limit = UnauthenticatedBytes.OWN_BYTES + ScriptedEdge.MAX_PACKET_BYTES;
         ScriptedConnection client =
-                edge.open(MqttListener.WEBSOCKET).send(UPGRADE).send(header);
-        client.send(new byte[limit - UPGRADE.length - header.length]);
+                edge.open(MqttListener.WEBSOCKET).send(UPGRADE).send(first).send(header);
+        client.send(new byte[limit - UPGRADE.length - first.length - header.length]);
         assertThat(shared.used()).isEqualTo(ScriptedEdge.MAX_PACKET_BYTES);
 
         client.send(new byte[1]);
