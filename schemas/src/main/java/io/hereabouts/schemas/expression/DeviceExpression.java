@@ -5,7 +5,6 @@ import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +108,6 @@ public final class DeviceExpression {
         private final ByteBuffer payload;
         private final String client;
         private final String user;
-        private @Nullable String text;
 
         /**
          * The reason why a variable had no value in the current evaluation. CEL's own error only names the variable.
@@ -134,7 +132,6 @@ public final class DeviceExpression {
                     switch (name) {
                         case "clientid" -> Optional.of(client);
                         case "username" -> Optional.of(user);
-                        case "text" -> text();
                         default -> message.find(name);
                     };
             if (value.isEmpty() && VARIABLES.containsKey(name)) {
@@ -143,13 +140,6 @@ public final class DeviceExpression {
                         : "the payload is not JSON, or has too many values";
             }
             return value;
-        }
-
-        private Optional<Object> text() {
-            if (text == null && payload.remaining() <= Language.MAX_SIZE) {
-                text = StandardCharsets.UTF_8.decode(payload.duplicate()).toString();
-            }
-            return Optional.ofNullable(text);
         }
     }
 }

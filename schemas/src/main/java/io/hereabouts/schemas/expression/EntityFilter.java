@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.expression;
 
+import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import java.util.List;
@@ -16,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntityFilter {
 
-    private static final Language LANGUAGE = new Language(
-            "an entity", Map.of("id", SimpleType.STRING, "properties", Language.STRING_MAP), SimpleType.BOOL);
+    static final Map<String, CelType> VARIABLES = Map.of("id", SimpleType.STRING, "properties", Language.STRING_MAP);
+
+    private static final Language LANGUAGE = new Language("an entity", VARIABLES, SimpleType.BOOL);
 
     private final String expression;
     private final Language.Compiled compiled;
@@ -71,7 +73,7 @@ public final class EntityFilter {
         return LANGUAGE.comparedStrings(expression);
     }
 
-    private static Map<String, ?> variables(String id, Map<String, String> properties) {
+    static Map<String, ?> variables(String id, Map<String, String> properties) {
         return size(properties) > Language.MAX_SIZE ? Map.of("id", id) : Map.of("id", id, "properties", properties);
     }
 
@@ -85,7 +87,7 @@ public final class EntityFilter {
         return compiled.worstCaseNanos((int) Math.min(Language.MAX_SIZE, Math.max(id.length(), size(properties))));
     }
 
-    private static long size(Map<String, String> properties) {
+    static long size(Map<String, String> properties) {
         long characters = 0;
         for (Map.Entry<String, String> property : properties.entrySet()) {
             characters += property.getKey().length() + property.getValue().length();

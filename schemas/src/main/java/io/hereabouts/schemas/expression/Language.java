@@ -291,6 +291,11 @@ final class Language {
         return Operands.describe(syntaxTree(expression).getExpr(), variables, values);
     }
 
+    /** Describes the types of the values that a valid expression reads, like {@link #describeOperands}. */
+    String describeOperandTypes(String expression, CelVariableResolver values) {
+        return Operands.describeTypes(syntaxTree(expression).getExpr(), variables, values);
+    }
+
     /** Returns the string literals that a valid expression compares with {@code ==}. Compiles the expression again. */
     List<String> comparedStrings(String expression) {
         return callsOf("_==_", syntaxTree(expression)).stream()

@@ -7,12 +7,13 @@ import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.model.text.Decimals;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the values that a CEL expression reads, such as {@code payload.speed is 57}, for diagnostics. */
@@ -46,18 +47,32 @@ final class Operands {
 
     /** Describes the first five variables and fields that the expression reads; empty if it reads none. */
     static String describe(CelExpr expression, Set<String> names, CelVariableResolver variables) {
-        Set<String> found = new LinkedHashSet<>();
+        return describe(expression, names, variables, Operands::text);
+    }
+
+    /** Describes the operands as {@link #describe} does, but reveals no value: {@code payload.speed is a string}. */
+    static String describeTypes(CelExpr expression, Set<String> names, CelVariableResolver variables) {
+        return describe(expression, names, variables, Operands::type);
+    }
+
+    private static String describe(
+            CelExpr expression,
+            Set<String> names,
+            CelVariableResolver variables,
+            Function<@Nullable Object, String> description) {
+        List<Operand> found = new ArrayList<>();
         collect(CelNavigableExpr.fromExpr(expression), names, variables, found);
-        List<String> shown = new ArrayList<>(found);
-        return String.join(", ", shown.subList(0, Math.min(shown.size(), MAX_OPERANDS)));
+        return found.stream()
+                .map(operand -> operand.path() + " is " + description.apply(operand.value()))
+                .distinct()
+                .limit(MAX_OPERANDS)
+                .collect(Collectors.joining(", "));
     }
 
     private static void collect(
-            CelNavigableExpr node, Set<String> names, CelVariableResolver variables, Set<String> found) {
-        operand(node.expr(), names, variables)
-                .ifPresentOrElse(
-                        operand -> found.add(operand.path() + " is " + text(operand.value())),
-                        () -> node.children().forEach(child -> collect(child, names, variables, found)));
+            CelNavigableExpr node, Set<String> names, CelVariableResolver variables, List<Operand> found) {
+        operand(node.expr(), names, variables).ifPresentOrElse(found::add, () -> node.children()
+                .forEach(child -> collect(child, names, variables, found)));
     }
 
     /**
@@ -86,6 +101,16 @@ final class Operands {
         return key.getKind() == CelConstant.Kind.INT64_VALUE
                 ? parent.map(list -> list.element(key.int64Value()))
                 : Optional.empty();
+    }
+
+    private static String type(@Nullable Object value) {
+        if (value instanceof String) {
+            return "a string";
+        }
+        if (value instanceof Double) {
+            return "a number";
+        }
+        return value instanceof Boolean ? "a Boolean" : text(value);
     }
 
     private static String text(@Nullable Object value) {

@@ -17,12 +17,14 @@ import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.schemas.avro.UserProperty;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** The variables of a {@link ContentFilter} for one message. Not thread-safe. */
+/** The variables of expressions about one message, each computed at most once. Not thread-safe. */
 final class Variables implements CelVariableResolver {
 
     static final Map<String, CelType> TYPES = Map.of(
@@ -50,6 +52,7 @@ final class Variables implements CelVariableResolver {
     private final int propertyCharacters;
     private final Map<String, Optional<Object>> known = new HashMap<>(4);
     private int payloadValues;
+    private @Nullable JsonNode tree;
 
     Variables(String topic, String entity, List<UserProperty> properties, ByteBuffer payload) {
         this.topic = topic;
@@ -76,8 +79,14 @@ final class Variables implements CelVariableResolver {
             case "entity" -> Optional.of(entity);
             case "properties" -> known.computeIfAbsent(name, absent -> firstValues());
             case "payload" -> known.computeIfAbsent(name, absent -> json());
+            case "text" -> known.computeIfAbsent(name, absent -> text());
             default -> Optional.empty();
         };
+    }
+
+    /** Returns the payload as it was parsed for the variable {@code payload}; empty if that variable has no value. */
+    Optional<JsonNode> payloadTree() {
+        return find("payload").map(parsed -> tree);
     }
 
     /** Returns the reason why the variable {@code payload} has no value, such as "the payload is not JSON". */
@@ -97,12 +106,22 @@ final class Variables implements CelVariableResolver {
         return Optional.of(first);
     }
 
+    private Optional<Object> text() {
+        return payload.remaining() > MAX_SIZE
+                ? Optional.empty()
+                : Optional.of(StandardCharsets.UTF_8.decode(payload.duplicate()).toString());
+    }
+
     private Optional<Object> json() {
         if (payload.remaining() > MAX_SIZE) {
             return Optional.empty();
         }
         try {
-            JsonNode root = JSON.readTree(new ByteBufferBackedInputStream(payload.duplicate()));
+            // Jackson allocates a buffer of 8 KiB for each stream, but not for a small array.
+            JsonNode root = payload.hasArray()
+                    ? JSON.readTree(payload.array(), payload.arrayOffset() + payload.position(), payload.remaining())
+                    : JSON.readTree(new ByteBufferBackedInputStream(payload.duplicate()));
+            tree = root;
             return root.isMissingNode()
                     ? Optional.empty()
                     : Optional.of(value(root)).filter(parsed -> payloadValues <= MAX_VALUES);

@@ -1,6 +1,6 @@
 /**
- * The expressions that users write in the Common Expression Language (CEL): content filters, stage filters and device
- * rules. The cost of each expression is bounded when it is compiled. Start with
+ * The expressions that users write in the Common Expression Language (CEL): content filters, stage filters, device
+ * rules, alarms and distances. The cost of each expression is bounded when it is compiled. Start with
  * {@link io.hereabouts.schemas.expression.ContentFilter}.
  */
 @NullMarked

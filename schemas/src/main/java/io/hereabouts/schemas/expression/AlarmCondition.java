@@ -1,0 +1,148 @@
+package io.hereabouts.schemas.expression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.cel.common.types.CelType;
+import dev.cel.common.types.SimpleType;
+import dev.cel.runtime.CelEvaluationException;
+import dev.cel.runtime.CelVariableResolver;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.expression.ContentFilter.Verdict;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Boolean CEL expression that raises or clears an alarm, such as {@code payload.speed > double(geofence.limit)}. The
+ * variables are those of a {@link ContentFilter}, {@code text} (the payload as a string) and {@code geofence} (the
+ * properties of a geofence). To evaluate a condition, call {@link Input#test}. Immutable and thread-safe. Two
+ * conditions are equal if their expressions are equal.
+ */
+public final class AlarmCondition {
+
+    /** The limit on the sum of the {@link #passes} of all alarms, which bounds the work for one message. */
+    public static final int MAX_TOTAL_PASSES = 1_024;
+
+    private static final String GEOFENCE = "geofence";
+    private static final Language LANGUAGE = new Language("a message", variables(), SimpleType.BOOL);
+
+    private final String expression;
+    private final Language.Compiled compiled;
+    private final boolean readsGeofence;
+
+    private AlarmCondition(String expression) {
+        this.expression = expression;
+        this.compiled = LANGUAGE.compile(expression);
+        this.readsGeofence = compiled.identifiers().contains(GEOFENCE);
+    }
+
+    private static Map<String, CelType> variables() {
+        Map<String, CelType> variables = new HashMap<>(Variables.TYPES);
+        variables.put("text", SimpleType.STRING);
+        variables.put(GEOFENCE, Language.STRING_MAP);
+        return variables;
+    }
+
+    /**
+     * Compiles an expression, which takes about a millisecond.
+     *
+     * @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column
+     */
+    public static AlarmCondition compile(String expression) {
+        return new AlarmCondition(expression);
+    }
+
+    /** Returns whether the expression uses the variable {@code geofence}. */
+    public boolean readsGeofence() {
+        return readsGeofence;
+    }
+
+    /** Returns how many times one test may read the message, from 1 to 512. */
+    public long passes() {
+        return Math.max(1, compiled.passes());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof AlarmCondition that && expression.equals(that.expression);
+    }
+
+    /** Returns the hash code of the expression's text, which is the same in every process. */
+    @Override
+    public int hashCode() {
+        return expression.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return expression;
+    }
+
+    /**
+     * One message, prepared for testing against all alarms. The payload is parsed at most once. Not thread-safe.
+     *
+     * <p>All tests of a message share a budget. The budget suffices to test the largest message once against conditions
+     * with {@link #MAX_TOTAL_PASSES}, so only the tests for very many geofences can exceed it.
+     */
+    public static final class Input {
+
+        /** The size in bytes that a smaller message is charged for, because each evaluation has a fixed cost. */
+        private static final int MIN_CHARGED_SIZE = 64;
+
+        private final Variables message;
+        private long budget = (long) MAX_TOTAL_PASSES * Language.MAX_SIZE;
+
+        /**
+         * Creates the input for one message.
+         *
+         * @param payload a buffer whose remaining bytes are the payload; the buffer is not changed
+         */
+        public Input(String topic, String entity, List<UserProperty> properties, ByteBuffer payload) {
+            this.message = new Variables(topic, entity, properties, payload);
+        }
+
+        /**
+         * Evaluates a condition on this message.
+         *
+         * @param geofence the properties of the geofence; empty for an alarm without a collection
+         */
+        public Verdict test(AlarmCondition condition, Map<String, String> geofence) {
+            long size = Math.max(message.size(), condition.readsGeofence ? EntityFilter.size(geofence) : 0);
+            budget -= condition.passes() * Math.max(MIN_CHARGED_SIZE, size);
+            try {
+                return budget >= 0 && condition.compiled.program().eval(with(geofence)) instanceof Boolean holds
+                        ? (holds ? Verdict.TRUE : Verdict.FALSE)
+                        : Verdict.FAILED;
+            } catch (CelEvaluationException e) {
+                return Verdict.FAILED;
+            }
+        }
+
+        private CelVariableResolver with(Map<String, String> geofence) {
+            return name -> name.equals(GEOFENCE) ? Optional.of(geofence) : message.find(name);
+        }
+
+        /**
+         * Says why the last {@link #test} has failed, as in {@code payload.sped is missing}. The text contains no value
+         * of the message or of the geofence. Takes about a millisecond.
+         */
+        public String describeFailure(AlarmCondition condition, Map<String, String> geofence) {
+            if (budget < 0) {
+                return "the entity is in too many geofences for a message of this size";
+            }
+            return condition.compiled.identifiers().contains("payload") && json().isEmpty()
+                    ? message.payloadProblem()
+                    : LANGUAGE.describeOperandTypes(condition.expression, with(geofence));
+        }
+
+        /**
+         * Returns the parsed payload, which the caller must not change. Returns empty if the payload is not JSON, or
+         * has more than 64 KiB or 8,192 values.
+         */
+        public Optional<JsonNode> json() {
+            return message.payloadTree();
+        }
+    }
+}
