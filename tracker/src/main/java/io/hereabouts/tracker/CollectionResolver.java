@@ -1,12 +1,13 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.rules.event.Distance;
 import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.tracker.GeofenceCollection.Member;
 import io.hereabouts.world.CategoryWarning;
-import io.hereabouts.world.Footprint;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldChange;
@@ -15,9 +16,11 @@ import io.hereabouts.world.WorldUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -35,24 +38,22 @@ final class CollectionResolver {
     private static final Logger LOG = LoggerFactory.getLogger(CollectionResolver.class);
 
     /**
-     * The time after which a resolution that exceeded a limit is retried even if nothing has changed, because a busy
-     * machine or another collection may have been the cause.
-     */
-    private static final long RETRY_NANOS = Duration.ofMinutes(2).toNanos();
-
-    /**
-     * The last attempt to resolve a collection.
+     * The parts of the rules on which the geofences of a collection depend.
      *
-     * @param footprint the part of the world model on which the outcome depends
-     * @param endedAt the {@link System#nanoTime} at which the attempt ended
+     * @param isReadByAlarms whether an alarm reads the properties of the geofences
      */
-    private record Attempt(CollectionRule rule, Footprint footprint, long endedAt, boolean isRetried) {}
+    private record Definition(CollectionRule rule, boolean isReadByAlarms) {
+        Definition(CollectionRule rule, RuleSet file) {
+            this(rule, file.alarms().stream().anyMatch(alarm -> alarm.readsGeofencesOf(rule.name())));
+        }
+    }
 
     private final WorldModel world;
     private final MovingEntities.Source positions;
+    private final MemberResolver silenceRules;
     private final int maxGeofences;
     private final Predicate<RuleSet> isSuperseded;
-    private final Map<String, Attempt> attempts = new HashMap<>();
+    private final Map<String, ResolutionAttempt> attempts = new HashMap<>();
 
     /** The error message of each collection whose last resolution failed, keyed by the name of the collection. */
     private final Map<String, String> failures = new ConcurrentHashMap<>();
@@ -67,13 +68,15 @@ final class CollectionResolver {
     private volatile @Nullable Rules rules;
 
     /**
-     * @param maxGeofences the maximum number of geofences in all collections together, which bounds their memory
+     * @param maxGeofences the maximum number of geofences in all collections together, which bounds their memory. It
+     *     also limits the members of all silence rules together.
      * @param isSuperseded tests whether newer rules have arrived, so that no more time is spent on the given ones
      */
     CollectionResolver(
             WorldModel world, MovingEntities.Source positions, int maxGeofences, Predicate<RuleSet> isSuperseded) {
         this.world = world;
         this.positions = positions;
+        this.silenceRules = new MemberResolver(world, maxGeofences);
         this.maxGeofences = maxGeofences;
         this.isSuperseded = isSuperseded;
     }
@@ -91,14 +94,20 @@ final class CollectionResolver {
         return failures.containsKey(collection);
     }
 
-    /** Returns a problem for each collection that cannot be resolved, or that has a warning about its geofences. */
+    /** Returns the problems of all rules, such as collections that cannot be resolved and alarms that always fail. */
     List<RuleProblem> problems() {
         Map<String, String> byName = new TreeMap<>(warnings);
         byName.values().removeIf(String::isEmpty);
         failures.forEach((name, reason) -> byName.put(name, "cannot be resolved: " + reason));
-        return byName.entrySet().stream()
-                .map(each -> new RuleProblem("collections", each.getKey(), each.getValue()))
-                .toList();
+        List<RuleProblem> problems = new ArrayList<>();
+        byName.forEach((name, text) -> problems.add(new RuleProblem("collections", name, text)));
+        problems.addAll(silenceRules.problems());
+        Rules current = rules;
+        if (current != null) {
+            current.alarms().forEach((name, alarm) -> alarm.problem()
+                    .ifPresent(text -> problems.add(new RuleProblem("alarms", name, text))));
+        }
+        return problems;
     }
 
     /**
@@ -117,7 +126,7 @@ final class CollectionResolver {
         }
         List<WorldChange> changes = world.awaitChanges(worldVersion, isNewFile ? Duration.ZERO : wait);
         Map<String, GeofenceCollection> collections = new HashMap<>();
-        Map<String, Attempt> attempted = new HashMap<>();
+        Map<String, ResolutionAttempt> attempted = new HashMap<>();
         boolean hasChanged = isNewFile;
         int geofences = file.collections().stream()
                 .mapToInt(
@@ -130,11 +139,12 @@ final class CollectionResolver {
             GeofenceCollection last =
                     before == null ? null : before.collections().get(rule.name());
             GeofenceCollection next = last;
-            if (isOutdated(rule, changes)) {
+            Definition definition = new Definition(rule, file);
+            if (isOutdated(definition, changes)) {
                 if (isSuperseded.test(file)) {
                     return false;
                 }
-                next = resolve(rule, last, maxGeofences - (geofences - sizeOf(last)), attempted);
+                next = resolve(definition, last, maxGeofences - (geofences - sizeOf(last)), attempted);
                 geofences += sizeOf(next) - sizeOf(last);
             }
             if (next != null) {
@@ -142,8 +152,11 @@ final class CollectionResolver {
                 hasChanged |= next != last;
             }
         }
+        Map<String, Set<String>> members = silenceRules.update(file.silenceRules(), changes);
+        hasChanged |= before != null && !before.members().equals(members);
         long epoch = before == null ? 0 : before.epoch() + (hasChanged ? 1 : 0);
-        Rules next = new Rules(file, Map.copyOf(collections), followMoving(file), epoch);
+        Rules next =
+                new Rules(file, Map.copyOf(collections), followMoving(file), members, alarmsOf(file, before), epoch);
         attempts.putAll(attempted);
         List.of(attempts, failures, warnings)
                 .forEach(byName -> byName.keySet().removeIf(name -> !next.definesCollection(name)));
@@ -178,12 +191,19 @@ final class CollectionResolver {
         }
     }
 
-    private boolean isOutdated(CollectionRule rule, List<WorldChange> changes) {
-        Attempt last = attempts.get(rule.name());
-        return last == null
-                || !last.rule.equals(rule)
-                || (last.isRetried && System.nanoTime() - last.endedAt > RETRY_NANOS)
-                || changes.stream().anyMatch(last.footprint::isTouchedBy);
+    /** Returns the alarms of new rules. An unchanged alarm keeps its record of failures. */
+    private static Map<String, Alarm> alarmsOf(RuleSet file, @Nullable Rules before) {
+        Map<String, Alarm> alarms = new LinkedHashMap<>();
+        for (AlarmRule rule : file.alarms()) {
+            Alarm last = before == null ? null : before.alarms().get(rule.name());
+            alarms.put(rule.name(), last != null && last.rule().equals(rule) ? last : new Alarm(rule));
+        }
+        return alarms;
+    }
+
+    private boolean isOutdated(Definition definition, List<WorldChange> changes) {
+        ResolutionAttempt last = attempts.get(definition.rule.name());
+        return last == null || last.isOutdated(definition, changes);
     }
 
     /**
@@ -192,17 +212,20 @@ final class CollectionResolver {
      * @param free the number of geofences that the other collections leave to this one
      */
     private @Nullable GeofenceCollection resolve(
-            CollectionRule rule, @Nullable GeofenceCollection last, int free, Map<String, Attempt> attempted)
+            Definition definition,
+            @Nullable GeofenceCollection last,
+            int free,
+            Map<String, ResolutionAttempt> attempted)
             throws WorldUnavailableException {
+        CollectionRule rule = definition.rule;
         try {
             Resolution resolution = world.resolve(rule.descriptor());
             if (resolution.selected().size() > free) {
                 throw UnresolvableException.tooManyTogether(
                         resolution.selected().size(), free);
             }
-            GeofenceCollection resolved = load(rule, resolution);
-            attempted.put(
-                    rule.name(), new Attempt(rule, resolution.footprint(), System.nanoTime(), /* isRetried= */ false));
+            GeofenceCollection resolved = load(definition, resolution);
+            attempted.put(rule.name(), ResolutionAttempt.succeeded(definition, resolution));
             if (failures.remove(rule.name()) != null) {
                 LOG.warn("Collection {} is resolved again, and has {} geofences", rule.name(), resolved.size());
             } else {
@@ -210,14 +233,7 @@ final class CollectionResolver {
             }
             return resolved;
         } catch (UnresolvableException e) {
-            attempted.put(
-                    rule.name(),
-                    new Attempt(
-                            rule,
-                            Footprint.unknown(rule.descriptor()),
-                            System.nanoTime(),
-                            e.reason() == UnresolvableException.Reason.TOO_SLOW
-                                    || e.reason() == UnresolvableException.Reason.TOO_MANY_ENTITIES));
+            attempted.put(rule.name(), ResolutionAttempt.failed(definition, rule.descriptor(), e));
             String reason = String.valueOf(e.getMessage());
             if (!reason.equals(failures.put(rule.name(), reason))) {
                 LOG.error(
@@ -230,22 +246,23 @@ final class CollectionResolver {
         }
     }
 
-    private GeofenceCollection load(CollectionRule rule, Resolution resolution) throws WorldUnavailableException {
+    private GeofenceCollection load(Definition definition, Resolution resolution) throws WorldUnavailableException {
+        CollectionRule rule = definition.rule;
         List<Member> members = new ArrayList<>();
-        List<EntityId> omitted = new ArrayList<>();
+        List<PhysicalEntity> firstOmitted = new ArrayList<>();
+        int[] omitted = {0};
         world.entities(resolution.selected(), entity -> {
-            if (Member.canBeGeofence(rule, entity)) {
-                members.add(new Member(rule, entity));
-            } else {
-                omitted.add(entity.id());
+            double distance = rule.distance().metersFor(entity);
+            if (Member.canBeGeofence(entity, distance)) {
+                members.add(new Member(rule, entity, distance, definition.isReadByAlarms));
+            } else if (omitted[0]++ == 0) {
+                firstOmitted.add(entity);
             }
         });
         String warning = "";
-        if (!omitted.isEmpty()) {
-            warning = "omits " + omitted.size() + " of its entities, such as " + omitted.get(0)
-                    + (rule.distance() > 0
-                            ? ", because they have no geometry"
-                            : ", because they are not areas; set 'distance' to use points and lines");
+        if (omitted[0] > 0) {
+            warning = "omits " + omitted[0] + " of its entities, such as "
+                    + firstOmitted.get(0).id() + ", because " + whyOmitted(rule.distance(), firstOmitted.get(0));
         } else if (members.isEmpty()) {
             String causes = CategoryWarning.line(CategoryWarning.in(rule.descriptor(), resolution, world));
             warning = "has no geofences yet" + (causes.isEmpty() ? "" : ": " + causes);
@@ -261,5 +278,15 @@ final class CollectionResolver {
         }
         warn(rule, warning);
         return new GeofenceCollection(rule, members);
+    }
+
+    private static String whyOmitted(Distance distance, PhysicalEntity entity) {
+        double meters = distance.metersFor(entity);
+        if (Double.isNaN(meters) && distance instanceof Distance.Computed computed) {
+            String operands = computed.expression()
+                    .describeOperands(entity.id().value(), entity.properties().values());
+            return "'distance' has no valid value for it" + (operands.isEmpty() ? "" : ": " + operands);
+        }
+        return meters > 0 ? "they have no geometry" : "they are not areas; set 'distance' to use points and lines";
     }
 }

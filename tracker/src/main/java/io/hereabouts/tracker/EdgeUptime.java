@@ -19,7 +19,7 @@ final class EdgeUptime {
      * The longest pause in milliseconds between two heartbeats that does not count as an outage. An edge sends a
      * heartbeat every 10 s, so a longer pause means that the edge or Kafka was not working.
      */
-    private static final long MAX_HEARTBEAT_GAP = Duration.ofSeconds(15).toMillis();
+    static final long MAX_HEARTBEAT_GAP = Duration.ofSeconds(15).toMillis();
 
     /** The age in milliseconds at which the checkpoint is replaced. Kafka keeps heartbeats for ten times as long. */
     private static final long CHECKPOINT_INTERVAL = Duration.ofMinutes(1).toMillis();

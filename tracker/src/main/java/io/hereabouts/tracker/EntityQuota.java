@@ -24,6 +24,10 @@ final class EntityQuota {
 
     private static final String USER = "user:";
     private static final String TOOL = "tool:";
+
+    /** The owner of the entities that a silence rule watches before their first publication. */
+    static final String SILENCE_RULES = TOOL + "silence rules";
+
     private static final int LIVE_TENTHS = 9;
     private static final int REPLAY_TENTHS = 8;
 

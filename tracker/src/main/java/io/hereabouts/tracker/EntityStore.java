@@ -133,8 +133,8 @@ final class EntityStore implements AutoCloseable {
     boolean put(String entity, TrackedEntity state, boolean isNew) {
         byte[] bytes = Framing.encode(state);
         // The record for the Kafka topic "state" is larger than the stored record, because it repeats the name of the
-        // collection for each visit. That record must fit too.
-        long repeated = 0;
+        // collection for each visit, and the name of the rule for each alarm. That record must fit too.
+        long repeated = EntityAlarms.repeatedBytes(state.getAlarmTracks());
         for (CollectionTrack track : EntityTrack.shownTracks(state)) {
             repeated += (long) track.getVisits().size() * Utils.utf8Length(track.getCollection());
         }
@@ -198,6 +198,11 @@ final class EntityStore implements AutoCloseable {
                 return;
             }
         }
+    }
+
+    /** Returns whether a request to forget entities is incomplete. */
+    boolean isForgetting() {
+        return !forgetting.isEmpty();
     }
 
     private void forgetPage(ForgetRequest request) {

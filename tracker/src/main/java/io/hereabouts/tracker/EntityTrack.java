@@ -3,9 +3,11 @@ package io.hereabouts.tracker;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.FixOrder;
+import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.ReplayedTrip;
+import io.hereabouts.schemas.avro.SilenceTimer;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
@@ -27,6 +29,9 @@ final class EntityTrack {
     /** The value that represents the due time when no timer is running. */
     static final long NEVER = Long.MAX_VALUE;
 
+    /** The value of {@code lastHeard} for a member of a silence rule that has never published. */
+    static final long NOT_HEARD = 0;
+
     private static final int MAX_PAYLOADS = 8;
     private static final int MAX_PAYLOAD_BYTES = 4_096;
     private static final Comparator<StatePayload> BY_TIME = Comparator.comparingLong(StatePayload::getTime);
@@ -38,14 +43,15 @@ final class EntityTrack {
     private final Trip live;
     private final ReplayedTrips replayed;
     private final SilenceTimers silence;
+    private final EntityAlarms alarms;
     private String owner = "";
     private long lastHeard;
     private boolean changed;
     private Outcome outcome = Outcome.APPLIED;
 
     /**
-     * Creates a working copy of the stored state, and removes the geofence visits and timers that the current rules no
-     * longer define.
+     * Creates a working copy of the stored state, and removes the geofence visits, timers and alarms that the current
+     * rules no longer define.
      *
      * @param stored the stored state, or null for a new entity
      * @param now the time to use for the events that changes of geofences cause
@@ -59,7 +65,9 @@ final class EntityTrack {
                 : new Trip(rules, visits, stored.getFix(), fixTopicOf(stored), stored.getTracks());
         this.replayed = new ReplayedTrips(
                 rules, GeofenceVisits.replayed(entity, events), stored == null ? List.of() : stored.getReplayedTrips());
-        this.silence = new SilenceTimers(stored, rules, this::onSilenceEvent);
+        this.silence = new SilenceTimers(entity, stored, rules, now, this::onSilenceEvent);
+        this.alarms = new EntityAlarms(
+                entity, stored == null ? List.of() : stored.getAlarmTracks(), rules, live, replayed, now, events);
         if (stored != null) {
             owner = stored.getOwner();
             lastHeard = stored.getLastHeard();
@@ -80,7 +88,7 @@ final class EntityTrack {
     }
 
     /**
-     * Applies a publication about the entity, and detects the geofence events that its location causes. A live
+     * Applies a publication about the entity, and detects the events that its location and its payload cause. A live
      * publication is a sign of life, whatever its event time. A replayed publication affects no timer, and replaces no
      * live data.
      *
@@ -88,13 +96,15 @@ final class EntityTrack {
      */
     void apply(Report report) {
         changed = true;
+        boolean isFirst = !isHeard();
+        MessageContent content = new MessageContent(report);
+        int firstEvent = events.size();
         if (report.isLive() || !silence.isEntityLive()) {
             lastHeard = Math.max(lastHeard, report.appendedAt());
             storePayload(report);
         }
         Fix fix = report.fix();
         if (report.isLive()) {
-            int firstEvent = events.size();
             boolean isLate = fix != null && !live.apply(fix, report.topic(), report.appendedAt());
             outcome = isLate ? Outcome.LATE : Outcome.APPLIED;
             // The event "resumed" has the new location, but precedes the events that this location causes.
@@ -105,15 +115,37 @@ final class EntityTrack {
             boolean isLate = fix != null && !replayed.apply(fix, report.topic(), report.appendedAt());
             outcome = isLate ? Outcome.LATE : Outcome.REPLAYED;
         }
+        if (isFirst) {
+            silence.reconcile();
+        }
+        addPayloadFields(firstEvent, content);
+        if (report.isForAlarms() && report.isLive()) {
+            alarms.applyLive(content, fix != null && outcome != Outcome.LATE);
+        } else if (report.isForAlarms()) {
+            alarms.applyReplayed(content);
+        }
+    }
+
+    /** Copies the fields that each collection names from a message into the events that its fix has caused. */
+    private void addPayloadFields(int firstEvent, MessageContent content) {
+        for (int index = firstEvent; index < events.size(); index++) {
+            TrackerEvent event = events.get(index);
+            CollectionRule rule =
+                    rules.collectionRule(event.payload().path("collection").asText());
+            if (rule != null && !event.payload().has(TrackerEvent.REASON)) {
+                content.addFieldsTo(event, rule.payload());
+            }
+        }
     }
 
     /**
-     * Applies the will of the entity's client. The payload is stored, but the will does not restart the silence timers.
-     * Its location is ignored, because that location dates from when the client connected.
+     * Applies the will of the entity's client. The payload is stored, and alarms test it, but the will does not restart
+     * the silence timers. Its location is ignored, because that location dates from when the client connected.
      */
     void applyWill(Report will) {
         changed = true;
         storePayload(will);
+        alarms.applyWill(new MessageContent(will));
     }
 
     /**
@@ -141,8 +173,12 @@ final class EntityTrack {
         }
     }
 
-    private void onSilenceEvent(String event, String rule, long since, long time) {
-        events.add(TrackerEvent.ofSilence(event, entity, rule, since, time, live.fix()));
+    private void onSilenceEvent(String name, SilenceTimer timer, long time) {
+        TrackerEvent event = TrackerEvent.ofRule(name, entity, timer.getRule(), timer.getLastHeard(), time, live.fix());
+        if (!SilenceTimers.isHeard(timer)) {
+            event.payload().put("neverHeard", true);
+        }
+        events.add(event);
     }
 
     /** Tests the fix that the latest state shows against the current geofences, and emits the resulting events. */
@@ -152,11 +188,22 @@ final class EntityTrack {
         } else {
             replayed.reconcileNewest();
         }
+        alarms.reconcile(TrackerEvent.CHANGED);
+    }
+
+    boolean isAlarmDue(Uptime uptime) {
+        return alarms.nextDue(uptime) <= uptime.until();
+    }
+
+    /** Raises the pending alarms that are due; see {@link EntityAlarms#fireTimers}. */
+    void fireAlarmTimers(Uptime uptime, long eventTime) {
+        alarms.fireTimers(uptime, eventTime);
     }
 
     /** Ends the visits to moving geofences whose positions are known to have become stale, or to be forgotten. */
     void exitStale(Uptime uptime) {
         live.exitStale(uptime.before(rules.moving().completeUntil()));
+        alarms.reconcile(TrackerEvent.STALE);
     }
 
     /** Returns how far the positions must be complete for {@link #exitStale} to end a visit, or {@link #NEVER}. */
@@ -187,7 +234,21 @@ final class EntityTrack {
      * {@link #NEVER} if no timer is running.
      */
     long nextDue(Uptime uptime) {
-        return Math.min(live.nextDue(uptime), silence.nextDue(uptime));
+        return Math.min(live.nextDue(uptime), Math.min(silence.nextDue(uptime), alarms.nextDue(uptime)));
+    }
+
+    private boolean isHeard() {
+        return lastHeard != NOT_HEARD;
+    }
+
+    /** Returns whether the latest state has anything to say about the entity: that it has published, or is silent. */
+    boolean isWorthListing() {
+        return isHeard() || !silence.silentRules().isEmpty();
+    }
+
+    /** Returns whether a silence rule watches the entity as one of its {@code entities}. */
+    boolean isWatchedMember() {
+        return silence.isWatchedMember();
     }
 
     /** Returns whether the applied publication was current, late or replayed, for the metrics. */
@@ -201,7 +262,7 @@ final class EntityTrack {
     }
 
     boolean hasChanged() {
-        return changed || live.hasChanged() || replayed.hasChanged() || silence.hasChanged();
+        return changed || live.hasChanged() || replayed.hasChanged() || silence.hasChanged() || alarms.hasChanged();
     }
 
     /** Returns the events that the changes to this working copy have caused, in the order in which to publish them. */
@@ -227,7 +288,8 @@ final class EntityTrack {
                 written,
                 live.fixTopic(),
                 silence.liveTopics(),
-                replayed.toRecords());
+                replayed.toRecords(),
+                alarms.toRecords());
     }
 
     /** Returns the tracks whose visits {@link #toLatestState} lists for a record. */
@@ -259,6 +321,7 @@ final class EntityTrack {
                 shown != null,
                 payloads,
                 geofences,
-                silence.silentRules());
+                silence.silentRules(),
+                alarms.raised(silence.isEntityLive()));
     }
 }

@@ -40,7 +40,9 @@ final class GeofenceCollection {
         private final CollectionRule rule;
         private final String id;
         private final Geometry geometry;
+        private final double distance;
         private final Map<String, String> properties;
+        private final Map<String, String> allProperties;
 
         /**
          * The prepared area for point tests. It is created when the first fix comes near, because a prepared polygon
@@ -52,14 +54,18 @@ final class GeofenceCollection {
          * Creates the geofence for an entity of the world model.
          *
          * @param entity an entity that {@link #canBeGeofence} accepts
+         * @param distance the meters by which the geofence extends beyond the entity's geometry
+         * @param isReadByAlarms whether to keep {@link #allProperties}, which can take much memory
          */
-        Member(CollectionRule rule, PhysicalEntity entity) {
+        Member(CollectionRule rule, PhysicalEntity entity, double distance, boolean isReadByAlarms) {
             this.rule = rule;
             this.id = entity.id().value();
             this.geometry = entity.geometry();
             Map<String, String> copied = new HashMap<>(entity.properties().values());
             copied.keySet().retainAll(rule.properties());
             this.properties = Map.copyOf(copied);
+            this.distance = distance;
+            this.allProperties = isReadByAlarms ? entity.properties().values() : Map.of();
         }
 
         /** Creates the geofence of a moving entity, as it is at one moment. */
@@ -67,16 +73,18 @@ final class GeofenceCollection {
             this.rule = rule;
             this.id = id;
             this.geometry = circle.center().point();
+            this.distance = circle.metres();
             this.properties = Map.of();
+            this.allProperties = Map.of();
             this.area = circle;
         }
 
         /**
          * Returns whether an entity encloses an area, so that it can be a geofence. A point or a line qualifies only if
-         * the collection has a distance, which extends it to an area.
+         * it has a distance, which extends it to an area.
          */
-        static boolean canBeGeofence(CollectionRule rule, PhysicalEntity entity) {
-            return entity.hasGeometry() && (rule.distance() > 0 || isArea(entity.geometry()));
+        static boolean canBeGeofence(PhysicalEntity entity, double distance) {
+            return entity.hasGeometry() && (distance > 0 || (distance == 0 && isArea(entity.geometry())));
         }
 
         private static boolean isArea(Geometry geometry) {
@@ -96,6 +104,11 @@ final class GeofenceCollection {
             return properties;
         }
 
+        /** Returns the value of the variable {@code geofence} in alarms; empty if no alarm reads that variable. */
+        Map<String, String> allProperties() {
+            return allProperties;
+        }
+
         @Override
         public Area area() {
             Area created = area;
@@ -107,13 +120,13 @@ final class GeofenceCollection {
         }
 
         private Area createArea() {
-            if (rule.distance() == 0) {
+            if (distance == 0) {
                 return new Polygons(geometry);
             }
             if (geometry instanceof Point point) {
-                return new Circle(new Location(point.getX(), point.getY()), rule.distance());
+                return new Circle(new Location(point.getX(), point.getY()), distance);
             }
-            Condition near = new Condition.Related(Relation.DWITHIN, rule.distance(), null);
+            Condition near = new Condition.Related(Relation.DWITHIN, distance, null);
             return new StageArea(near, Quantifier.ANY, List.of(geometry));
         }
 
@@ -123,7 +136,7 @@ final class GeofenceCollection {
         }
 
         private List<Envelope> boxes() {
-            return NearBoxes.around(geometry.getEnvelopeInternal(), rule.distance());
+            return NearBoxes.around(geometry.getEnvelopeInternal(), distance);
         }
     }
 

@@ -217,7 +217,7 @@ final class GeofenceVisits {
             if (event == Event.ENTER) {
                 payload.put("initial", true);
             }
-            payload.put("reason", "changed");
+            payload.put(TrackerEvent.REASON, TrackerEvent.CHANGED);
         });
     }
 
@@ -270,7 +270,7 @@ final class GeofenceVisits {
      * @param latest the entity's latest fix on any topic name
      */
     CollectionTrack exitRemoved(CollectionTrack track, Predicate<String> isRemoved, StateFix latest) {
-        return exit(track, isRemoved, latest, "removed");
+        return exit(track, isRemoved, latest, TrackerEvent.REMOVED);
     }
 
     /** Like {@link #exitRemoved}, but the events have the given reason. */
@@ -281,7 +281,7 @@ final class GeofenceVisits {
                 remaining.add(visit);
             } else if (track.getDetectsExit()) {
                 emit(Event.EXIT, track.getCollection(), visit, timeOfChange(latest), track.getFix())
-                        .put("reason", reason);
+                        .put(TrackerEvent.REASON, reason);
             }
         }
         return remaining.size() == track.getVisits().size() ? track : withVisits(track, remaining);

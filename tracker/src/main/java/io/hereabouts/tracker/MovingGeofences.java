@@ -5,6 +5,7 @@ import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.rules.event.Distance;
 import io.hereabouts.runtime.state.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,7 @@ final class MovingGeofences {
     }
 
     Circle circleAround(Position position) {
-        return new Circle(position.location(), rule.distance());
+        return new Circle(position.location(), ((Distance.Fixed) rule.distance()).meters());
     }
 
     /**

@@ -143,7 +143,7 @@ final class MovingVisits {
             }
         }
         int firstEvent = visits.events().size();
-        CollectionTrack after = visits.exit(track, frozen::containsKey, latest, "stale");
+        CollectionTrack after = visits.exit(track, frozen::containsKey, latest, TrackerEvent.STALE);
         var unused = addDistances(firstEvent);
         return visits.exitRemoved(after, removed::contains, latest);
     }

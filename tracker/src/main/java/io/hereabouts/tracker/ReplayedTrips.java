@@ -4,26 +4,21 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replayed fixes of one entity, as {@link Trip}s that cover separate spans of event time. A fix within a span is a
- * duplicate or late, and causes no event. Any other fix continues the trip before it. Files can therefore be replayed
- * in any order, and a file that is replayed twice causes its events once.
+ * The replayed fixes of one entity, as {@link Trip}s that cover separate {@link ReplayedSpans} of event time.
  *
  * <p>An instance is a working copy that belongs to an {@link EntityTrack}. Not thread-safe.
  */
 final class ReplayedTrips {
 
-    /** The shortest gap between two fixes that separates two trips, so that a later replay can fill the gap. */
-    private static final long MIN_GAP_MILLIS = Duration.ofHours(1).toMillis();
-
-    private static final int MAX_TRIPS = 8;
+    private static final ReplayedSpans<ReplayedTrip> SPANS = new ReplayedSpans<>(
+            ReplayedTrip::getSince,
+            trip -> trip.getFix().getTime(),
+            (trip, since) -> new ReplayedTrip(since, trip.getFix(), trip.getFixTopic(), trip.getTracks()));
 
     private final Rules rules;
     private final GeofenceVisits visits;
@@ -45,24 +40,14 @@ final class ReplayedTrips {
      */
     boolean apply(Fix reported, String topic, long appendedAt) {
         StateFix fix = GeofenceVisits.stateAfter(null, reported);
-        int next = trips.size();
-        while (next > 0 && trips.get(next - 1).getSince() > fix.getTime()) {
-            next--;
-        }
-        ReplayedTrip before = next == 0 ? null : trips.get(next - 1);
+        int index = SPANS.indexAt(trips, fix.getTime());
+        ReplayedTrip before = index < 0 ? null : trips.get(index);
         if (before != null && (fix.getTime() < before.getFix().getTime() || isLastFix(before, fix, topic))) {
             return false;
         }
         Trip trip = before == null ? new Trip(rules, visits, null, null, List.of()) : open(before);
         var unused = trip.apply(reported, topic, appendedAt);
-        if (before != null && fix.getTime() - before.getFix().getTime() < MIN_GAP_MILLIS) {
-            trips.set(next - 1, new ReplayedTrip(before.getSince(), fix, topic, trip.tracks()));
-        } else {
-            trips.add(next, new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks()));
-            if (trips.size() > MAX_TRIPS) {
-                mergeClosestTrips(next);
-            }
-        }
+        SPANS.add(trips, index, new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks()));
         changed = true;
         return true;
     }
@@ -75,24 +60,11 @@ final class ReplayedTrips {
         return new Trip(rules, visits, stored.getFix(), stored.getFixTopic(), stored.getTracks());
     }
 
-    /**
-     * Closes the shortest gap between two trips.
-     *
-     * @param current the index of the trip that is being replayed. The gap after it stays open for its next fixes.
-     */
-    private void mergeClosestTrips(int current) {
-        int closest = IntStream.range(1, trips.size())
-                .filter(index -> index != current + 1)
-                .boxed()
-                .min(Comparator.comparingLong(this::gapBefore))
-                .orElseThrow();
-        ReplayedTrip later = trips.remove(closest);
-        long since = trips.get(closest - 1).getSince();
-        trips.set(closest - 1, new ReplayedTrip(since, later.getFix(), later.getFixTopic(), later.getTracks()));
-    }
-
-    private long gapBefore(int index) {
-        return trips.get(index).getSince() - trips.get(index - 1).getFix().getTime();
+    /** Returns the last trip that begins at or before a time; null if there is none. */
+    @Nullable
+    ReplayedTrip tripAt(long time) {
+        int index = SPANS.indexAt(trips, time);
+        return index < 0 ? null : trips.get(index);
     }
 
     /** Tests the last fix of the newest trip against the current geofences; see {@link Trip#reconcile}. */

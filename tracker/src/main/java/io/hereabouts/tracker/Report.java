@@ -22,9 +22,16 @@ import org.jspecify.annotations.Nullable;
  * @param eventTime the event time of the publication; see {@link EventTimeProperty#timeOf}
  * @param appendedAt the time at which Kafka stored the publication
  * @param isLive false if the publication is marked as replayed
+ * @param isForAlarms false if alarms must ignore the publication
  */
 record Report(
-        String entity, Publication publication, @Nullable Fix fix, long eventTime, long appendedAt, boolean isLive) {
+        String entity,
+        Publication publication,
+        @Nullable Fix fix,
+        long eventTime,
+        long appendedAt,
+        boolean isLive,
+        boolean isForAlarms) {
 
     /**
      * Decodes a record of the Kafka topic {@code publications}.
@@ -44,7 +51,8 @@ record Report(
                     fix,
                     EventTimeProperty.timeOf(publication, names),
                     appendedAt,
-                    !ReplayedProperty.isIn(publication, names));
+                    !ReplayedProperty.isIn(publication, names),
+                    /* isForAlarms= */ true);
         } catch (IllegalArgumentException e) {
             throw new UndecodableException(String.valueOf(e.getMessage()));
         }
@@ -69,7 +77,8 @@ record Report(
                 && publication.getGeofence() == null;
     }
 
-    Report withoutFix() {
-        return new Report(entity, publication, null, eventTime, appendedAt, isLive);
+    /** Returns this report without the parts that can make an entity's state too large. */
+    Report withoutFixAndAlarms() {
+        return new Report(entity, publication, null, eventTime, appendedAt, isLive, /* isForAlarms= */ false);
     }
 }

@@ -4,6 +4,7 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,19 +15,55 @@ import org.jspecify.annotations.Nullable;
  *     once.
  * @param moving the collections with moving geofences, which are not among {@code collections}. Their geofences move
  *     without a new epoch.
+ * @param members the entity ids of each silence rule with {@code entities}, by its name. A rule is missing until it has
+ *     been resolved once.
+ * @param alarms the alarms by name, in the order of the document
  * @param epoch a number that increases with each change that can affect stored entities: new rules, or a change of
- *     a collection's geofences
+ *     a collection's geofences or a silence rule's members
  */
-record Rules(RuleSet file, Map<String, GeofenceCollection> collections, MovingEntities moving, long epoch) {
+record Rules(
+        RuleSet file,
+        Map<String, GeofenceCollection> collections,
+        MovingEntities moving,
+        Map<String, Set<String>> members,
+        Map<String, Alarm> alarms,
+        long epoch) {
 
     /** Returns whether the rules define a collection with this name, even if it has not been resolved yet. */
     boolean definesCollection(String name) {
+        return collectionRule(name) != null;
+    }
+
+    @Nullable
+    CollectionRule collectionRule(String name) {
         for (CollectionRule rule : file.collections()) {
             if (rule.name().equals(name)) {
-                return true;
+                return rule;
             }
         }
-        return false;
+        return null;
+    }
+
+    /** Returns whether the geofences of a collection are known, because they move or have been resolved. */
+    boolean knowsGeofences(String collection) {
+        return collections.containsKey(collection) || moving.collection(collection) != null;
+    }
+
+    /** Returns the properties of a geofence for the conditions of alarms; null if there is no such geofence. */
+    @Nullable
+    Map<String, String> propertiesOf(String collection, String geofence) {
+        GeofenceCollection fixed = collections.get(collection);
+        if (fixed != null) {
+            GeofenceCollection.Member member = fixed.member(geofence);
+            return member == null ? null : member.allProperties();
+        }
+        MovingGeofences moved = moving.collection(collection);
+        return moved == null || moved.positionOf(geofence) == null ? null : Map.of();
+    }
+
+    /** Returns whether an entity is among the {@code entities} of a silence rule. */
+    boolean isMember(String entity) {
+        return members.values().stream().anyMatch(ids -> ids.contains(entity));
     }
 
     /**

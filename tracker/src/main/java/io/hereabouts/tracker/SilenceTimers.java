@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.ListIterator;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +27,22 @@ final class SilenceTimers {
     /** The age in milliseconds beyond which version 2.0.0 took a publication for replayed history. */
     private static final long VERSION_2_MAX_LIVE_AGE = Duration.ofHours(1).toMillis();
 
+    /** The topic name in the timer of a member that has not published on the rule's topic filter. */
+    private static final String NO_TOPIC = "";
+
     interface Listener {
         /**
          * Reports that the entity has become silent, or has resumed.
          *
          * @param event {@link TrackerEvent#SILENT} or {@link TrackerEvent#RESUMED}
-         * @param since the time of the entity's last publication before its silence
+         * @param timer the timer as it was before the event
          */
-        void onEvent(String event, String rule, long since, long time);
+        void onEvent(String event, SilenceTimer timer, long time);
     }
 
+    private final String entity;
     private final Rules rules;
+    private final long now;
     private final Listener listener;
     private final List<LiveTopic> topics = new ArrayList<>();
     private final List<SilenceTimer> timers = new ArrayList<>();
@@ -46,9 +52,12 @@ final class SilenceTimers {
      * Creates a working copy of the stored timers, without those that the current rules no longer define.
      *
      * @param stored the stored state, or null for a new entity
+     * @param now the time at which the entity joins the rules that have it as a new member
      */
-    SilenceTimers(@Nullable TrackedEntity stored, Rules rules, Listener listener) {
+    SilenceTimers(String entity, @Nullable TrackedEntity stored, Rules rules, long now, Listener listener) {
+        this.entity = entity;
         this.rules = rules;
+        this.now = now;
         this.listener = listener;
         if (stored != null) {
             if (stored.getLiveTopics() != null) {
@@ -80,7 +89,29 @@ final class SilenceTimers {
 
     private boolean hasNoRule(SilenceTimer timer) {
         SilenceRule rule = rules.silenceRule(timer.getRule());
-        return rule == null || !rule.topic().matches(timer.getTopic());
+        return rule == null
+                || !watches(rule)
+                || !(isHeard(timer) ? rule.topic().matches(timer.getTopic()) : rule.entities() != null);
+    }
+
+    /**
+     * Returns whether a rule applies to this entity. A rule whose members are not known yet keeps those that it had.
+     */
+    private boolean watches(SilenceRule rule) {
+        if (rule.entities() == null) {
+            return true;
+        }
+        Set<String> members = rules.members().get(rule.name());
+        return members == null ? indexOf(rule) >= 0 : members.contains(entity);
+    }
+
+    boolean isWatchedMember() {
+        return rules.file().silenceRules().stream().anyMatch(rule -> rule.entities() != null && watches(rule));
+    }
+
+    /** Returns whether a publication has started a timer. Otherwise it has run since the entity joined the rule. */
+    static boolean isHeard(SilenceTimer timer) {
+        return !timer.getTopic().equals(NO_TOPIC);
     }
 
     /** Returns whether the entity has ever published live. */
@@ -93,7 +124,7 @@ final class SilenceTimers {
         LiveTopic heard = new LiveTopic(topic, appendedAt);
         remember(heard);
         for (SilenceRule rule : rules.file().silenceRules()) {
-            if (rule.topic().matches(topic)) {
+            if (rule.topic().matches(topic) && watches(rule)) {
                 restart(rule, heard);
             }
         }
@@ -111,15 +142,24 @@ final class SilenceTimers {
         return topics.stream().mapToInt(known -> known.getTopic().length()).sum();
     }
 
-    /** Starts or postpones the timer of each rule that matches an earlier publication which it has not yet counted. */
+    /**
+     * Starts or postpones the timer of each rule that matches an earlier publication which it has not yet counted.
+     * Without such a publication, the timer of a rule that has the entity as a member starts now.
+     */
     void reconcile() {
         for (SilenceRule rule : rules.file().silenceRules()) {
+            if (!watches(rule)) {
+                continue;
+            }
             for (LiveTopic heard : topics) {
                 int index = indexOf(rule);
                 if ((index < 0 || heard.getLastHeard() > timers.get(index).getLastHeard())
                         && rule.topic().matches(heard.getTopic())) {
                     restart(rule, heard);
                 }
+            }
+            if (rule.entities() != null && indexOf(rule) < 0) {
+                restart(rule, new LiveTopic(NO_TOPIC, now));
             }
         }
     }
@@ -134,7 +174,7 @@ final class SilenceTimers {
         }
         SilenceTimer before = timers.set(index, after);
         if (before.getSilent()) {
-            listener.onEvent(TrackerEvent.RESUMED, rule.name(), before.getLastHeard(), heard.getLastHeard());
+            listener.onEvent(TrackerEvent.RESUMED, before, heard.getLastHeard());
         }
     }
 
@@ -156,7 +196,7 @@ final class SilenceTimers {
             SilenceTimer timer = all.next();
             long due = due(timer, uptime);
             if (due <= uptime.until()) {
-                listener.onEvent(TrackerEvent.SILENT, timer.getRule(), timer.getLastHeard(), due);
+                listener.onEvent(TrackerEvent.SILENT, timer, due);
                 all.set(new SilenceTimer(timer.getRule(), timer.getLastHeard(), timer.getTopic(), /* silent= */ true));
                 changed = true;
             }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only the state store is durable. A <em>sweep</em> visits all entities in it, a page at a time: to find the running
  * timers after the task has started, to apply changed rules and geofences to entities that are not publishing, and to
- * delete expired entities.
+ * delete expired entities. A {@link MemberScan} then adds the members of silence rules that are not in the store.
  */
 final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], byte[]> {
 
@@ -85,7 +85,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private static final String TOO_COMPLEX = "too-complex";
 
     private static final String TOO_LARGE = "the entity's state would exceed " + EntityStore.MAX_RECORD_BYTES
-            + " bytes, because of too many geofences at once or very long topic names";
+            + " bytes, because of too many geofences or alarms at once, or very long topic names";
 
     private final TrackerConfig config;
     private final int partitions;
@@ -99,6 +99,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private Commits commits;
     private EntityStore store;
     private TimerQueue timers;
+    private MemberScan members;
 
     /** The timers for visits to moving geofences. They have a clock of their own, which waits for all partitions. */
     private TimerQueue staleTimers;
@@ -149,6 +150,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         });
         staleTimers = new TimerQueue();
         timers = new TimerQueue();
+        members = new MemberScan(context.taskId().partition(), partitions);
         unwritten = new LinkedHashMap<>();
         sweepPosition = null;
         sweptEpoch = -1;
@@ -206,7 +208,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private Outcome update(Record<byte[], byte[]> record, Report report) {
         TrackedEntity stored = store.get(report.entity());
         if (WillHeader.isIn(record.headers())) {
-            return stored == null
+            return stored == null || stored.getLastHeard() == EntityTrack.NOT_HEARD
                     ? Outcome.SKIPPED
                     : apply(report, stored, EntityTrack::applyWill).orElse(Outcome.SKIPPED);
         }
@@ -227,9 +229,10 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         } catch (TooComplexException e) {
             problem = e.getMessage();
         }
-        // The publication is applied without its location, because the entity did publish, and must not be reported
+        // The publication is applied without its location and its alarms, because the entity did publish, and must not
+        // be reported
         // with the event "silent".
-        var unused = apply(report.withoutFix(), stored, change);
+        var unused = apply(report.withoutFixAndAlarms(), stored, change);
         return deadLetter(record, TOO_COMPLEX, problem);
     }
 
@@ -247,6 +250,12 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             track.reconcileVisits();
             track.fireDwellTimers(before);
         }
+        // Whether an alarm is raised must not depend on whether a heartbeat came between its time and this publication.
+        Uptime proven = clock.latest().provenAt(report.appendedAt());
+        if (track.isAlarmDue(proven)) {
+            track.reconcileVisits();
+            track.fireAlarmTimers(proven, report.eventTime());
+        }
         change.accept(track, report);
         return save(report.entity(), stored, track) ? Optional.of(track.outcome()) : Optional.empty();
     }
@@ -257,15 +266,16 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     /**
      * Saves an entity in the state store, and writes its events. The entity is also written to the Kafka topic
-     * {@code state}, unless it was written there less than a second ago.
+     * {@code state}, unless it was written there less than a second ago, or there is nothing to say about it yet.
      *
      * @return false if nothing was saved or written, because the entity's state is too large
      */
     private boolean save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
         long now = context().currentSystemTimeMs();
         long writtenAt = stored == null ? 0 : stored.getWrittenAt();
-        boolean writes = hasIntervalPassed(writtenAt, now);
-        TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes);
+        boolean isListed = writtenAt != 0 || track.isWorthListing();
+        boolean writes = isListed && hasIntervalPassed(writtenAt, now);
+        TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes || !isListed);
         if (!store.put(entity, state, stored == null)) {
             return false;
         }
@@ -281,7 +291,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             UserHeader.write(headers, state.getOwner().equals(EntityQuota.NO_OWNER) ? null : state.getOwner());
             forward(TrackerTopology.STATE, entity, Framing.encode(track.toLatestState()), headers);
             unwritten.remove(entity);
-        } else {
+        } else if (isListed) {
             unwritten.putIfAbsent(entity, now);
         }
         scheduleTimers(entity, track);
@@ -311,6 +321,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         staleTimers.remove(entity);
         unwritten.remove(entity);
         forward(TrackerTopology.STATE, entity, null);
+        if (rules.get().isMember(entity)) {
+            members.request();
+        }
     }
 
     private void punctuate() {
@@ -319,8 +332,25 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         long nanos = PUNCTUATION_NANOS / quota.tasks();
         store.continueForgetting(System.nanoTime() + nanos);
         sweep(processed, System.nanoTime() + nanos);
+        if (sweepPosition == null && !store.isForgetting()) {
+            members.resume(rules.get().members().values(), this::watch, System.nanoTime() + nanos);
+        }
         fireTimers(timers, processed.until(), processed, System.nanoTime() + nanos);
         fireStaleTimers(processed, System.nanoTime() + nanos);
+    }
+
+    /** Starts the timers of a member that has no state. Returns false if the quota has no room for it yet. */
+    private boolean watch(String member) {
+        if (!rules.get().isMember(member) || store.get(member) != null) {
+            return true;
+        }
+        if (!store.admits(EntityQuota.SILENCE_RULES, /* isReplayed= */ false)) {
+            return false;
+        }
+        EntityTrack track = load(member, null);
+        track.setOwner(EntityQuota.SILENCE_RULES);
+        track.fireSilenceTimers(Uptime.NONE);
+        return save(member, null, track);
     }
 
     private void writeOverdue(long now) {
@@ -365,10 +395,13 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             sweepPosition = "";
             sweptEpoch = epoch;
             sweptAt = processed.until();
+            members.request();
         }
         while (sweepPosition != null) {
             sweepPosition = store.scan(sweepPosition, (entity, stored) -> {
-                if (processed.until() - stored.getLastHeard() >= retentionMillis) {
+                // A watched member does not expire, because it would join its rule again, and be reported again.
+                if (processed.until() - stored.getLastHeard() >= retentionMillis
+                        && !load(entity, stored).isWatchedMember()) {
                     store.delete(entity);
                 } else {
                     refresh(entity, stored, processed);
@@ -397,6 +430,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
         track.exitStale(processed);
         track.fireDwellTimers(processed);
+        track.fireAlarmTimers(processed, EntityTrack.NEVER);
         track.fireSilenceTimers(processed);
         if (track.hasChanged() || !stored.getWritten()) {
             return save(entity, stored, track);

@@ -117,6 +117,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         if (collections.update(wanted.rules(), INTERVAL)) {
             version = wanted.version().number();
             metrics.collections(collections::rules, collections::isStale);
+            metrics.alarms(collections::rules);
             resolved.countDown();
         }
     }

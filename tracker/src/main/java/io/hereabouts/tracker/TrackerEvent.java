@@ -6,6 +6,7 @@ import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
@@ -27,6 +28,15 @@ record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix
 
     static final String SILENT = "silent";
     static final String RESUMED = "resumed";
+    static final String RAISED = "raised";
+    static final String CLEARED = "cleared";
+
+    /** The member of the payload that says why an event has happened, if that is not the usual cause. */
+    static final String REASON = "reason";
+
+    static final String CHANGED = "changed";
+    static final String REMOVED = "removed";
+    static final String STALE = "stale";
 
     /** The member of the payload that is true if a replayed fix has caused the event. */
     static final String REPLAYED = "replayed";
@@ -53,19 +63,25 @@ record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix
         return new TrackerEvent(event.toString(), topic, time, fix, payload);
     }
 
-    /**
-     * Creates a {@link #SILENT} or {@link #RESUMED} event.
-     *
-     * @param since the time of the entity's last publication before its silence
-     */
-    static TrackerEvent ofSilence(
-            String name, String entity, String rule, long since, long time, @Nullable StateFix fix) {
+    /** Creates an event whose topic name has no geofence, such as {@link #SILENT}. */
+    static TrackerEvent ofRule(String name, String entity, String rule, long since, long time, @Nullable StateFix fix) {
         ObjectNode payload = payloadOf(name, entity)
                 .put("rule", rule)
                 .put("time", Timestamps.format(time))
                 .put("since", Timestamps.format(since));
         addLocation(payload, fix);
         return new TrackerEvent(name, TrackerTopics.EVENTS + rule + "/" + name, time, fix, payload);
+    }
+
+    /** Creates a {@link #RAISED} or {@link #CLEARED} event from the alarm as it was before the event. */
+    static TrackerEvent ofAlarm(
+            String name, String entity, String rule, OpenAlarm alarm, long time, @Nullable StateFix fix) {
+        TrackerEvent event = ofRule(name, entity, rule, alarm.getSince(), time, fix);
+        if (!alarm.getGeofence().equals(OpenAlarms.NONE)) {
+            event.payload.put("geofence", alarm.getGeofence()).put("collection", alarm.getCollection());
+            new TreeMap<>(alarm.getProperties()).forEach(event.payload.putObject("properties")::put);
+        }
+        return event;
     }
 
     private static ObjectNode payloadOf(String name, String entity) {

@@ -48,6 +48,7 @@ final class TrackerMetrics {
     private final Map<String, Counter> events = new HashMap<>();
     private final MultiGauge geofences;
     private final MultiGauge stale;
+    private final MultiGauge failing;
 
     TrackerMetrics(MeterRegistry registry) {
         this.registry = registry;
@@ -57,11 +58,12 @@ final class TrackerMetrics {
         }
         Stream.concat(
                         Stream.of(Event.values()).map(Event::toString),
-                        Stream.of(TrackerEvent.SILENT, TrackerEvent.RESUMED))
+                        Stream.of(TrackerEvent.SILENT, TrackerEvent.RESUMED, TrackerEvent.RAISED, TrackerEvent.CLEARED))
                 .forEach(name -> events.put(name, registry.counter("hereabouts.tracker.events", "event", name)));
         List.of("applied", "refused").forEach(this::reloads);
         this.geofences = MultiGauge.builder("hereabouts.tracker.geofences").register(registry);
         this.stale = MultiGauge.builder("hereabouts.tracker.collection.stale").register(registry);
+        this.failing = MultiGauge.builder("hereabouts.tracker.alarm.failing").register(registry);
     }
 
     void publication(Outcome outcome) {
@@ -100,6 +102,16 @@ final class TrackerMetrics {
             return collection != null ? collection.size() : moving != null ? moving.size() : 0;
         });
         register(stale, rules.get(), name -> isStale.test(name) ? 1 : 0);
+    }
+
+    /** Registers the gauge of each alarm in the rules, and removes the gauges of alarms that no longer exist. */
+    void alarms(Supplier<Rules> rules) {
+        failing.register(rules.get().alarms().keySet().stream()
+                .<MultiGauge.Row<?>>map(name -> MultiGauge.Row.of(Tags.of("alarm", name), () -> {
+                    Alarm alarm = rules.get().alarms().get(name);
+                    return alarm != null && alarm.problem().isPresent() ? 1 : 0;
+                }))
+                .toList());
     }
 
     private static void register(MultiGauge gauge, Rules rules, ToIntFunction<String> value) {

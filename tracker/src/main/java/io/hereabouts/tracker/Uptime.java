@@ -67,6 +67,14 @@ record Uptime(List<UptimePeriod> periods, long until) {
         return due;
     }
 
+    /**
+     * Returns the uptime that a publication proves, which Kafka has stored at the given time. A publication that
+     * arrives before the next heartbeat is overdue shows that the last period has lasted until then.
+     */
+    Uptime provenAt(long appendedAt) {
+        return appendedAt - until > EdgeUptime.MAX_HEARTBEAT_GAP ? this : new Uptime(periods, appendedAt);
+    }
+
     /** Returns the same periods, in which no timer fires after the given time. */
     Uptime before(long time) {
         return new Uptime(periods, Math.min(until, time));

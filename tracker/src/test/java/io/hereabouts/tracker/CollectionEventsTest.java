@@ -2,6 +2,7 @@ package io.hereabouts.tracker;
 
 import static io.hereabouts.tracker.TrackerDriver.payload;
 import static io.hereabouts.tracker.TrackerDriver.site;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -295,6 +296,37 @@ class CollectionEventsTest {
         assertThat(tracker.collections.problems())
                 .map(Object::toString)
                 .containsExactly("collections.customers copies the property 'teir', which none of its geofences has");
+    }
+
+    @Test
+    void shouldCopyTheNamedFieldsOfTheMessageThatCausesAnEvent() throws Exception {
+        tracker.useFile(FILE + "    payload: [speed, engine.rpm, a.b, driver]");
+        String json = "{'speed':31,'secret':1,'engine':{'rpm':900,'oil':2},'a.b':12345678901234567890}";
+        tracker.publish("van/7", tracker.fix(13.4, 52.5).setPayload(UTF_8.encode(json.replace('\'', '"'))));
+        tracker.publish("van/7", tracker.fix(13.41, 52.5).setPayload(UTF_8.encode("no JSON")));
+
+        List<Publication> events = tracker.events();
+        assertThat(payload(events.get(0)).path("payload").toString().replace('"', '\''))
+                .isEqualTo("{'speed':31,'engine':{'rpm':900},'a.b':12345678901234567890}");
+        assertThat(payload(events.get(1)).path("payload")).hasToString("{}");
+    }
+
+    @Test
+    void shouldGiveEachSiteItsOwnDistanceAndNameASiteWithoutOne() throws Exception {
+        tracker.useFile(FILE.replace("50", "double(properties.radius)"));
+        tracker.change(ChangeSet.upsert(List.of(
+                site("site/far", "POINT (13.4 52.5)", Map.of("radius", "1000")),
+                site("site/line", "LINESTRING (13.4 52.4, 13.4 52.6)", Map.of("radius", "700")),
+                site("site/near", "POINT (13.4 52.5)", Map.of("radius", "600")),
+                site("site/12", "POINT (13.4 52.5)", Map.of("radius", "-1")))));
+        drive(13.41, 52.5);
+
+        assertThat(geofences()).containsExactlyInAnyOrder("site/far", "site/line");
+        assertThat(tracker.collections.problems())
+                .singleElement()
+                .asString()
+                .endsWith("omits 1 of its entities, such as site/12, because 'distance' has no valid value for it:"
+                        + " properties.radius is \"-1\"");
     }
 
     @Test

@@ -81,6 +81,20 @@ class MovingGeofencesTest {
     }
 
     @Test
+    void shouldRaiseAnAlarmNearAMovingGeofenceAndClearItWhenTheGeofenceIsStale() throws Exception {
+        tracker.useFile(RULES.formatted("") + "alarms: {close: {collection: near, raise: 'true', for: 5}}");
+        parkWorkerAtTruck();
+        run(5);
+        assertThat(events()).containsExactly("worker/7 raised truck/1 -");
+        move("worker/7", 500);
+        assertThat(events()).endsWith("worker/7 cleared truck/1 - left");
+
+        move("worker/7", 30);
+        run(310);
+        assertThat(events()).endsWith("worker/7 cleared truck/1 - stale");
+    }
+
+    @Test
     void shouldTestEachFixAgainstTheLastPositionsButNotAgainstItsOwn() throws Exception {
         move("truck/1", 0);
         move("truck/1", 10);

@@ -207,10 +207,15 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
         driver.advanceWallClockTime(time);
     }
 
-    /** Advances the time while no edge runs. */
-    void passWithoutEdges(Duration time) {
+    /** Advances the time since the last heartbeat of an edge. */
+    void passWithoutHeartbeat(Duration time) {
         now += time.toMillis();
         driver.advanceWallClockTime(time);
+    }
+
+    /** Advances the time while no edge runs. */
+    void passWithoutEdges(Duration time) {
+        passWithoutHeartbeat(time);
         latest = latest.plus(now, now);
     }
 

@@ -1,6 +1,7 @@
 package io.hereabouts.tracker;
 
 import static io.hereabouts.tracker.TrackerDriver.payload;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +11,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.world.ChangeSet;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Mixes live fixes, late fixes, replays, changes of sites and rules, backlogs, outages and failovers, as a seed
+ * Mixes live fixes, late fixes, replays, changes of sites, meters and rules, backlogs, outages and failovers, as a seed
  * determines. At each quiet moment, the latest state is compared with plain arithmetic. All vans and sites are on the
  * equator, so a place is a number of meters east of longitude 0.
  */
@@ -49,7 +52,16 @@ class TrackerSimulationTest {
     private static final long FIRST_REPLAYED_DAY =
             Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
 
-    private record Position(double meters, long time, String topic) {}
+    private static final int METER_SECONDS = 400;
+
+    /** The speed of a message that has none, so that all conditions of alarms fail. */
+    private static final int NO_SPEED = -1;
+
+    private record Position(double meters, long time, String topic, int speed) {
+        ByteBuffer payload() {
+            return UTF_8.encode(speed == NO_SPEED ? "{}" : "{\"speed\":" + speed + "}");
+        }
+    }
 
     private record Rule(int distance, boolean matchesAllTopics) {
         boolean matches(String topic) {
@@ -71,6 +83,11 @@ class TrackerSimulationTest {
         /** The uptime in seconds at the van's last live message on the silence rule's topic filter; -1 before. */
         long heardAt = -1;
 
+        ExpectedAlarms alarms = new ExpectedAlarms();
+
+        /** The replayed days that the current alarms have seen. */
+        final Set<List<Position>> testedReplays = new HashSet<>();
+
         Van(String id) {
             this.id = id;
         }
@@ -84,11 +101,19 @@ class TrackerSimulationTest {
     /** The visits whose enter event was the last event, each as trip, entity, collection and geofence. */
     private final Set<List<String>> openVisits = new HashSet<>();
 
+    /** The live alarms whose raised event was the last event, each as entity, rule and geofence. */
+    private final Set<List<String>> raisedAlarms = new HashSet<>();
+
+    /** The uptime in seconds at which each meter joined its silence rule. Meters never publish. */
+    private final Map<String, Long> meters = new HashMap<>();
+
     private final Map<String, Integer> eventCounts = new HashMap<>();
     private TrackerDriver tracker;
     private final Random random = new Random();
     private String silenceRule = "quiet-0";
     private int silenceSeconds = 600;
+    private int alarmsVersion;
+    private boolean isReplayRepeated;
     private long uptimeSeconds;
     private long lastOutageAt;
 
@@ -116,6 +141,7 @@ class TrackerSimulationTest {
         for (int step = 0; step < STEPS; step++) {
             act(vans.get(random.nextInt(vans.size())));
             checkEvents();
+            isReplayRepeated = false;
             if (random.nextInt(8) == 0) {
                 checkQuietMoment();
             }
@@ -130,7 +156,13 @@ class TrackerSimulationTest {
                         "replayed enter",
                         "replayed exit",
                         "silent",
-                        "resumed");
+                        "resumed",
+                        "raised",
+                        "cleared",
+                        "cleared left",
+                        "cleared removed",
+                        "replayed raised",
+                        "replayed cleared");
     }
 
     private void act(Van van) throws Exception {
@@ -146,6 +178,8 @@ class TrackerSimulationTest {
             changeSite();
         } else if (action < 70) {
             changeRules();
+        } else if (action < 72) {
+            changeMeter();
         } else if (action < 90) {
             pass(1 + random.nextInt(200));
         } else if (action < 95) {
@@ -169,18 +203,37 @@ class TrackerSimulationTest {
     private void publishLive(Van van) {
         String topic = random.nextInt(5) == 0 ? "other/gps" : "fleet/gps";
         long time = tracker.now() - (random.nextInt(4) == 0 ? random.nextLong(DAY / (1 + random.nextInt(500))) : 0);
-        Position position =
-                van.live != null && random.nextInt(8) == 0 ? van.live : new Position(somewhere(), time, topic);
+        Position position = van.live != null && random.nextInt(8) == 0
+                ? van.live
+                : new Position(somewhere(), time, topic, random.nextInt(6) == 0 ? NO_SPEED : random.nextInt(100));
         tracker.publish(
                 van.id,
                 tracker.fix(position.meters / METERS_PER_DEGREE, 0)
                         .setTopic(position.topic)
+                        .setPayload(position.payload())
                         .setEventTime(position.time));
         if (van.live == null || position.time >= van.live.time) {
             van.live = position;
         }
         if (position.topic.startsWith("fleet/")) {
             van.heardAt = uptimeSeconds;
+            if (position.speed != NO_SPEED) {
+                van.alarms.onSpeed(position.speed, position.time, uptimeSeconds);
+            }
+        }
+    }
+
+    private void changeMeter() throws Exception {
+        String id = "meter/" + random.nextInt(3);
+        if (meters.remove(id) != null) {
+            tracker.change(ChangeSet.delete(List.of(EntityId.of(id))));
+            pass(1);
+            checkEvents();
+            openVisits.removeIf(open -> open.get(1).equals(id));
+        } else {
+            tracker.addSite(id, "POINT (0 0)");
+            pass(1);
+            meters.put(id, uptimeSeconds);
         }
     }
 
@@ -188,7 +241,9 @@ class TrackerSimulationTest {
     private void replay(Van van) {
         int kind = random.nextInt(4);
         if (kind == 0 && !van.replays.isEmpty()) {
-            van.replays.get(random.nextInt(van.replays.size())).forEach(position -> publishReplayed(van, position));
+            List<Position> day = van.replays.get(random.nextInt(van.replays.size()));
+            isReplayRepeated = !van.testedReplays.add(day);
+            day.forEach(position -> publishReplayed(van, position));
             return;
         }
         boolean isEarlier = kind == 1;
@@ -197,14 +252,18 @@ class TrackerSimulationTest {
         for (int fix = random.nextInt(4); fix >= 0; fix--) {
             time += 60_000;
             // An earlier day is a trip of its own. It ends far from all sites, so that the next such day can follow.
-            day.add(new Position(isEarlier && fix == 0 ? -5_000 : somewhere(), time, "fleet/gps"));
+            day.add(new Position(isEarlier && fix == 0 ? -5_000 : somewhere(), time, "fleet/gps", random.nextInt(100)));
         }
         van.replays.add(day);
+        van.testedReplays.add(day);
         day.forEach(position -> publishReplayed(van, position));
     }
 
     private void publishReplayed(Van van, Position position) {
-        tracker.publish(van.id, tracker.replayed(position.meters / METERS_PER_DEGREE, 0, position.time));
+        tracker.publish(
+                van.id,
+                tracker.replayed(position.meters / METERS_PER_DEGREE, 0, position.time)
+                        .setPayload(position.payload()));
         if (van.replayed == null || position.time > van.replayed.time) {
             van.replayed = position;
         }
@@ -234,6 +293,11 @@ class TrackerSimulationTest {
         } else if (kind == 1) {
             silenceRule = "quiet-" + tracker.now() + "-" + random.nextInt(1_000_000);
             silenceSeconds = 100 + random.nextInt(1_000);
+            alarmsVersion++;
+            for (Van van : vans) {
+                van.alarms = new ExpectedAlarms();
+                van.testedReplays.clear();
+            }
         } else {
             collections.put(name, new Rule(10 + random.nextInt(200), random.nextInt(3) == 0));
         }
@@ -246,8 +310,10 @@ class TrackerSimulationTest {
                 yaml.append(("%s: {geofences: {stages: [{categories: [site]}]}, distance: %d, topic: '%s',"
                                 + " detect: 'enter,exit,dwell', dwell: 300},")
                         .formatted(name, rule.distance, rule.matchesAllTopics ? "#" : "fleet/#")));
-        tracker.useFile(
-                yaml + "}\nsilence: {%s: {topic: 'fleet/#', after: %d}}".formatted(silenceRule, silenceSeconds));
+        yaml.append("}\nsilence:\n  %s: {topic: 'fleet/#', after: %d}\n".formatted(silenceRule, silenceSeconds))
+                .append("  meters: {after: %d, entities: {stages: [{categories: [meter]}]}}\n".formatted(METER_SECONDS))
+                .append(ExpectedAlarms.rules(alarmsVersion, collections.containsKey("a")));
+        tracker.useFile(yaml.toString());
     }
 
     private void checkEvents() throws Exception {
@@ -272,12 +338,21 @@ class TrackerSimulationTest {
                     switch (name) {
                         case "enter", "silent" -> openVisits.add(visit);
                         case "exit", "resumed" -> openVisits.remove(visit);
+                        case "raised", "cleared" -> isAlarmInOrder(event, visit.subList(1, 4));
                         default -> openVisits.contains(visit);
                     };
             assertThat(isInOrder).as("%s is in order", event).isTrue();
             assertThat(Instant.parse(event.get("time").asText()))
                     .isAfterOrEqualTo(event.get("since").asText());
         }
+    }
+
+    private boolean isAlarmInOrder(JsonNode event, List<String> alarm) {
+        if (event.has("replayed")) {
+            // Changes of rules and geofences can cause events at any time, also while a day is replayed again.
+            return !isReplayRepeated || event.has("reason") || event.has("geofence");
+        }
+        return event.get("event").asText().equals("raised") ? raisedAlarms.add(alarm) : raisedAlarms.remove(alarm);
     }
 
     private void checkQuietMoment() throws Exception {
@@ -292,8 +367,38 @@ class TrackerSimulationTest {
                 assertThat(state.getFix().getLon()).isEqualTo(last.meters / METERS_PER_DEGREE);
                 checkGeofences(van, last, state);
                 checkSilence(van, state);
+                if (van.live != null) {
+                    checkAlarms(van, state);
+                }
             }
         }
+        checkMeters(states);
+    }
+
+    private void checkAlarms(Van van, EntityState state) {
+        assertThat(raisedAlarms.stream().filter(alarm -> alarm.get(0).equals(van.id)))
+                .as("the alarms that the events of %s have left raised", van.id)
+                .containsExactlyInAnyOrderElementsOf(state.getAlarms().stream()
+                        .map(each -> List.of(van.id, each.getRule(), Objects.toString(each.getGeofence(), "")))
+                        .toList());
+        van.alarms.check(state, alarmsVersion, uptimeSeconds, uptimeSeconds - lastOutageAt >= 120);
+    }
+
+    private void checkMeters(Map<String, EntityState> states) {
+        states.forEach((id, state) -> {
+            if (id.startsWith("meter/")) {
+                assertThat(uptimeSeconds - meters.getOrDefault(id, uptimeSeconds))
+                        .as("the time since %s joined", id)
+                        .isGreaterThanOrEqualTo(METER_SECONDS);
+                assertThat(state.getLastHeard()).isZero();
+                assertThat(state.getSilent()).containsExactly("meters");
+            }
+        });
+        meters.forEach((id, joinedAt) -> {
+            if (uptimeSeconds - joinedAt >= METER_SECONDS && uptimeSeconds - lastOutageAt >= 120) {
+                assertThat(states).containsKey(id);
+            }
+        });
     }
 
     private void checkGeofences(Van van, Position last, EntityState state) {

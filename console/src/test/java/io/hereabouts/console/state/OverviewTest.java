@@ -96,7 +96,8 @@ class OverviewTest {
             var payload = new StatePayload("buses", 1L, StandardCharsets.UTF_8.encode("line 801 from " + id));
             table.apply(
                     EntityId.of(id),
-                    Framing.encode(new EntityState(1L, null, false, List.of(payload), List.of(), List.of())));
+                    Framing.encode(
+                            new EntityState(1L, null, false, List.of(payload), List.of(), List.of(), List.of())));
         }
 
         assertThat(ids(overview("801", false, EARTH, 9, true).path("list"))).containsExactly("bus/801");
@@ -112,11 +113,12 @@ class OverviewTest {
         for (int i = 0; i < 100; i++) {
             large.apply(
                     EntityId.of("a/" + i),
-                    Framing.encode(new EntityState(1L, fix(1, 2), false, payloads, geofences, List.of())));
+                    Framing.encode(new EntityState(1L, fix(1, 2), false, payloads, geofences, List.of(), List.of())));
         }
         var speed = List.of(new StatePayload("t", 1L, StandardCharsets.UTF_8.encode("57")));
         large.apply(
-                EntityId.of("van"), Framing.encode(new EntityState(1L, fix(1, 2), false, speed, List.of(), List.of())));
+                EntityId.of("van"),
+                Framing.encode(new EntityState(1L, fix(1, 2), false, speed, List.of(), List.of(), List.of())));
 
         JsonNode overview = new Overview(null, false, EARTH, 200, true).answer(large, WorkBudget.UNLIMITED);
 
@@ -158,6 +160,8 @@ class OverviewTest {
     }
 
     private void write(String id, @Nullable StateFix fix, List<String> silent) throws UndecodableException {
-        table.apply(EntityId.of(id), Framing.encode(new EntityState(1L, fix, false, List.of(), List.of(), silent)));
+        table.apply(
+                EntityId.of(id),
+                Framing.encode(new EntityState(1L, fix, false, List.of(), List.of(), silent, List.of())));
     }
 }

@@ -98,7 +98,7 @@ class StateAnswersFuzzTest {
                         (char) ('a' + i) + topic, (long) i, ByteBuffer.wrap(i % 2 == 0 ? evenPayload : oddPayload)))
                 .toList();
         byte[] state = Framing.encode(
-                new EntityState(9L, new StateFix(1.0, 2.0, 0f, 1L), false, payloads, List.of(), List.of()));
+                new EntityState(9L, new StateFix(1.0, 2.0, 0f, 1L), false, payloads, List.of(), List.of(), List.of()));
         StateTable table = new StateTable(Long.MAX_VALUE);
         for (int i = 0; i < entities; i++) {
             table.apply(EntityId.of("van/" + i), state);

@@ -192,7 +192,9 @@ class StateQueryTest {
                 .with(new EntityProperties(Map.of("tier", "gold"))))));
         publish("van/1", "{\"speed\": 70}", "text");
         publish("van/2", "{\"speed\": 30}", "{\"speed\": 90}");
-        write("van/3", new EntityState(NOW.toEpochMilli() - 60_000, null, false, List.of(), List.of(), List.of()));
+        write(
+                "van/3",
+                new EntityState(NOW.toEpochMilli() - 60_000, null, false, List.of(), List.of(), List.of(), List.of()));
 
         assertThat(ids("category=vehicle")).containsExactly("van/1");
 
@@ -283,7 +285,7 @@ class StateQueryTest {
     @Test
     void shouldEvictThePayloadsOfTheUserWhoHasTheMost() throws Exception {
         List<StatePayload> payloads = List.of(new StatePayload("t", 1L, ByteBuffer.allocate(1_000)));
-        byte[] state = Framing.encode(new EntityState(1L, null, false, payloads, List.of(), List.of()));
+        byte[] state = Framing.encode(new EntityState(1L, null, false, payloads, List.of(), List.of(), List.of()));
         table.apply(EntityId.of("van/7"), state, "user:fleet");
         for (int i = 0; i < 5; i++) {
             table.apply(EntityId.of("gw/" + i), state, "user:gw");
@@ -400,7 +402,13 @@ class StateQueryTest {
         write(
                 id,
                 new EntityState(
-                        now, new StateFix(to.lon(), to.lat(), 0f, now), false, List.of(), List.of(), List.of()));
+                        now,
+                        new StateFix(to.lon(), to.lat(), 0f, now),
+                        false,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of()));
     }
 
     /** Writes a state without a fix, with the payloads on the topic names t/0, t/1 and so on. */
@@ -408,12 +416,12 @@ class StateQueryTest {
         List<StatePayload> last = IntStream.range(0, payloads.length)
                 .mapToObj(i -> new StatePayload("t/" + i, 0L, StandardCharsets.UTF_8.encode(payloads[i])))
                 .toList();
-        write(id, new EntityState(NOW.toEpochMilli(), null, false, last, List.of(), List.of()));
+        write(id, new EntityState(NOW.toEpochMilli(), null, false, last, List.of(), List.of(), List.of()));
     }
 
     private static EntityState state(long lastHeard, @Nullable Long fixTime, StatePayload... payloads) {
         StateFix fix = fixTime == null ? null : new StateFix(1.0, 2.0, 0f, fixTime);
-        return new EntityState(lastHeard, fix, false, List.of(payloads), List.of(), List.of());
+        return new EntityState(lastHeard, fix, false, List.of(payloads), List.of(), List.of(), List.of());
     }
 
     private static StatePayload payload(String topic, long time, String json) {

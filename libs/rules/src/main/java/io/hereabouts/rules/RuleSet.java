@@ -2,6 +2,7 @@ package io.hereabouts.rules;
 
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
 import io.hereabouts.rules.webhook.WebhookRule;
@@ -12,6 +13,7 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
@@ -25,9 +27,11 @@ public record RuleSet(
         DeviceRules devices,
         List<CollectionRule> collections,
         List<SilenceRule> silenceRules,
+        List<AlarmRule> alarms,
         List<WebhookRule> webhooks) {
     /** The rules of a system that has never been given any. */
-    public static final RuleSet NONE = new RuleSet("none", DeviceRules.NONE, List.of(), List.of(), List.of());
+    public static final RuleSet NONE =
+            new RuleSet("none", DeviceRules.NONE, List.of(), List.of(), List.of(), List.of());
 
     /** The maximum number of rules under each key that a tracker reads, because it tests all of them for each message. */
     private static final int MAX_EVENT_RULES = 100;
@@ -41,12 +45,15 @@ public record RuleSet(
         String yaml = DocumentLimits.checked(text);
         DescriptorParser parser = new DescriptorParser(limits);
         return StrictObject.readYaml(yaml, "keys such as 'publish' or 'collections'", document -> {
+            Set<String> collections = document.objectsByName("collections").keySet();
             RuleSet rules = new RuleSet(
                     Sha256.shortHex(document.json()),
                     DeviceRules.read(document, limits),
                     named(document, "collections", (name, entry) -> CollectionRule.read(name, entry, parser)),
-                    named(document, "silence", SilenceRule::read),
+                    named(document, "silence", (name, entry) -> SilenceRule.read(name, entry, parser)),
+                    named(document, "alarms", (name, entry) -> AlarmRule.read(name, entry, collections)),
                     WebhookRule.readAll(document));
+            AlarmRule.checkTotalCost(rules.alarms, document);
             document.refuseUnknownKeys();
             return rules;
         });
@@ -58,6 +65,10 @@ public record RuleSet(
         collections.stream()
                 .filter(rule -> !rule.isMoving())
                 .forEach(rule -> all.add(new RuleNeighborhood("collections", rule.name(), rule.descriptor())));
+        for (SilenceRule rule : silenceRules) {
+            Optional.ofNullable(rule.entities())
+                    .ifPresent(entities -> all.add(new RuleNeighborhood("silence", rule.name(), entities)));
+        }
         new TreeMap<>(devices.subscriptions()).forEach((name, named) -> named.descriptor()
                 .ifPresent(
                         descriptor -> all.add(new RuleNeighborhood(RuleNeighborhood.SUBSCRIPTIONS, name, descriptor))));

@@ -119,4 +119,63 @@ class RuleSetTest {
                         "line 13: silence.events.topic: begins with '$'",
                         "line 13: silence.events.after: is missing");
     }
+
+    @Test
+    void shouldListTheEntitiesOfASilenceRuleAmongTheNeighborhoodsToCheck() throws Exception {
+        String yaml = "silence: {vans: {after: 9}, meters: {after: 9, entities: {stages: [{categories: [meter]}]}}}";
+
+        assertThat(RuleSet.parse(yaml, DescriptorLimits.DEFAULT).neighborhoods())
+                .extracting(RuleNeighborhood::name)
+                .containsExactly("meters");
+    }
+
+    @Test
+    void shouldExplainMistakesInAlarmsDistancesAndEntities() {
+        String yaml =
+                """
+                collections:
+                  zones: {geofences: {stages: [{categories: [zone]}]}, distance: properties.radius}
+                  sites: {geofences: {stages: [{categories: [site]}]}, distance: 50 m}
+                silence:
+                  meters: {after: 9, entities: {stages: [{references: [road/1], moving: true}]}}
+                alarms:
+                  a: {raise: 'speed > 50', clear: 'payload.speed = 0', for: 1m}
+                  b: {raise: 'payload.speed > double(geofence.limit)'}
+                  c: {collection: zone, raise: 'payload.speed > geofence.limit + 1'}
+                  d: {clear: 'true'}
+                """;
+
+        assertThatThrownBy(() -> RuleSet.parse(yaml, DescriptorLimits.DEFAULT))
+                .hasMessageContainingAll(
+                        "line 2: collections.zones.distance: expected a number but found 'string'",
+                        "line 3: collections.sites.distance: is '50 m', expected meters",
+                        "line 5: silence.meters.entities: has a moving stage",
+                        "line 7: alarms.a.raise: column 1: undeclared reference to 'speed'",
+                        "line 7: alarms.a.clear: column 15: '=' is not an operator",
+                        "line 7: alarms.a.for: is '1m', expected seconds",
+                        "line 8: alarms.b.raise: uses the variable geofence, which needs the key 'collection'",
+                        "line 9: alarms.c.collection: is 'zone', expected a name under 'collections'",
+                        "line 9: alarms.c.raise: column 32: found no matching overload",
+                        "line 10: alarms.d.raise: is missing");
+        assertThatThrownBy(() -> RuleSet.parse(
+                        "collections: {a: {geofences: {moving: 'bus/*'}, distance: size(id)}}",
+                        DescriptorLimits.DEFAULT))
+                .hasMessageContaining("collections.a.distance: expected a number, because moving geofences");
+    }
+
+    @Test
+    void shouldRefuseExpressionsThatAreTooCostlyAloneOrTogether() throws Exception {
+        String costly = "{raise: \"text.matches('[ab]{240}c')\"}";
+        String four = "alarms: {a: %1$s, b: %1$s, c: %1$s, d: %1$s".formatted(costly);
+        String distance = "collections: {a: {geofences: {stages: [{categories: [site]}]},"
+                + " distance: \"id.matches('[ab]{99}') ? 1 : 2\"}}";
+
+        assertThat(RuleSet.parse(four + "}", DescriptorLimits.DEFAULT).alarms()).hasSize(4);
+        assertThatThrownBy(() -> RuleSet.parse(four + ", e: " + costly + "}", DescriptorLimits.DEFAULT))
+                .hasMessageContaining("line 1: alarms: the alarms together may read a message");
+        assertThatThrownBy(() -> RuleSet.parse(four.replace("240", "900") + "}", DescriptorLimits.DEFAULT))
+                .hasMessageContaining("alarms.a.raise: column");
+        assertThatThrownBy(() -> RuleSet.parse(distance, DescriptorLimits.DEFAULT))
+                .hasMessageContaining("collections.a.distance: the expression may read an entity");
+    }
 }

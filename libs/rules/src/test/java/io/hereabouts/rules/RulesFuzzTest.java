@@ -36,6 +36,11 @@ class RulesFuzzTest {
                         "collections: {near: {geofences: {moving: 'truck/*'}, distance: 50}}",
                         "publish: !!binary AAAA\nsilence: {? [a] : .nan, <<: {after: 0x10}}",
                         "a: &a [x, x]\nb: &b [*a, *a]\nc: [*b, *b]",
+                        """
+                        collections: {c: {geofences: {stages: [{categories: [a]}]}, distance: size(id), payload: a.b}}
+                        silence: {s: {after: 1, entities: {stages: [{categories: [a]}]}}}
+                        alarms: {a: {collection: c, raise: has(geofence.x), clear: payload.y, for: 0.5}}
+                        """,
                         "[".repeat(500_000),
                         ("{" + key + ": ").repeat(60) + "[" + "1,".repeat(100_000) + "]" + "}".repeat(60),
                         "silence: {a: {" + many(10_000, "k%d: 1,") + "}}",

@@ -22,6 +22,6 @@ public final class EntityStateBytes {
         StateFix fix = cursor.nextIsPresent()
                 ? new StateFix(cursor.nextDouble(), cursor.nextDouble(), cursor.nextFloat(), cursor.nextLong())
                 : null;
-        return new EntityState(lastHeard, fix, cursor.nextBoolean(), List.of(), List.of(), List.of());
+        return new EntityState(lastHeard, fix, cursor.nextBoolean(), List.of(), List.of(), List.of(), List.of());
     }
 }

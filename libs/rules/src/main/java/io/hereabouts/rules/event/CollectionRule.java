@@ -12,17 +12,21 @@ import java.util.Set;
 /**
  * The definition of a geofence collection.
  *
- * @param distance the distance in meters by which each geofence extends beyond the geometry of its entity
+ * @param distance the distance by which each geofence extends beyond the geometry of its entity
  * @param topic selects the publications whose locations are tested against the geofences
  * @param properties the names of the properties that are copied from a geofence's entity into its events
+ * @param payload the names of the fields that are copied from a message into the events that it causes
  */
 public record CollectionRule(
         String name,
         GeofenceSource geofences,
-        double distance,
+        Distance distance,
         TopicFilter topic,
         Detection detection,
-        Set<String> properties) {
+        Set<String> properties,
+        List<String> payload) {
+
+    private static final int MAX_PAYLOAD_FIELDS = 64;
 
     /**
      * Reads one entry of {@code collections}. Returns empty if it has a problem, which is then recorded in the entry.
@@ -30,8 +34,10 @@ public record CollectionRule(
     public static Optional<CollectionRule> read(String name, StrictObject entry, DescriptorParser parser) {
         RuleKeys.checkName(name, entry);
         Optional<GeofenceSource> geofences = GeofenceSource.read(entry, parser);
-        double distance = entry.parsed("distance", text -> RuleKeys.number(text, 0, "meters"))
-                .orElse(0.0);
+        Distance distance = entry.parsed("distance", Distance::parse).orElse(new Distance.Fixed(0));
+        if (geofences.orElse(null) instanceof GeofenceSource.Moving && distance instanceof Distance.Computed) {
+            entry.problem("distance", "expected a number, because moving geofences have no properties");
+        }
         TopicFilter topic = RuleKeys.topic(entry);
         List<String> events = entry.texts("detect");
         Optional<String> detect = Optional.of(events.isEmpty() ? "enter,exit" : String.join(",", events));
@@ -45,9 +51,13 @@ public record CollectionRule(
             entry.problem(keyAndReason[0], keyAndReason[1]);
         }
         Set<String> properties = Set.copyOf(entry.texts("properties"));
+        List<String> payload = List.copyOf(entry.words("payload"));
+        if (payload.size() > MAX_PAYLOAD_FIELDS) {
+            entry.problem("payload", "has " + payload.size() + " fields, the limit is " + MAX_PAYLOAD_FIELDS);
+        }
         entry.refuseUnknownKeys();
-        return detection.flatMap(wanted ->
-                geofences.map(source -> new CollectionRule(name, source, distance, topic, wanted, properties)));
+        return detection.flatMap(wanted -> geofences.map(
+                source -> new CollectionRule(name, source, distance, topic, wanted, properties, payload)));
     }
 
     /** Returns whether the geofences follow moving entities, so that there is no {@link #descriptor}. */

@@ -1,7 +1,6 @@
 package io.hereabouts.rules.event;
 
 import io.hereabouts.model.entity.EntityPattern;
-import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
@@ -12,21 +11,7 @@ import java.util.regex.Pattern;
 public sealed interface GeofenceSource {
 
     /** The members of a neighborhood, at their geometries in the world model. */
-    record Fixed(NeighborhoodDescriptor descriptor) implements GeofenceSource {
-
-        private static Fixed parse(String json, DescriptorParser parser) {
-            try {
-                NeighborhoodDescriptor descriptor = parser.parse(json);
-                if (descriptor.movingStage().isPresent()) {
-                    throw new IllegalArgumentException("has a moving stage, expected stages that select fixed entities,"
-                            + " or a pattern such as {moving: 'truck/*'}");
-                }
-                return new Fixed(descriptor);
-            } catch (InvalidDescriptorException e) {
-                throw new IllegalArgumentException(e.getMessage(), e);
-            }
-        }
-    }
+    record Fixed(NeighborhoodDescriptor descriptor) implements GeofenceSource {}
 
     /** The entities whose ids match a pattern, at the positions that they have last reported. */
     record Moving(EntityPattern pattern) implements GeofenceSource {
@@ -45,9 +30,12 @@ public sealed interface GeofenceSource {
     /** Reads the key from a collection's entry. Returns empty if it has a problem, which is then recorded there. */
     static Optional<GeofenceSource> read(StrictObject entry, DescriptorParser parser) {
         if (!entry.hasObjectWith("geofences", "moving")) {
-            return entry.require("geofences")
-                    .textOrJson("geofences")
-                    .flatMap(json -> entry.attempt("geofences", () -> Fixed.parse(json, parser)));
+            return RuleKeys.descriptor(
+                            entry.require("geofences"),
+                            "geofences",
+                            parser,
+                            ", or a pattern such as {moving: 'truck/*'}")
+                    .map(Fixed::new);
         }
         StrictObject geofences = entry.object("geofences").orElseThrow();
         Optional<GeofenceSource> moving = geofences.parsed("moving", Moving::parse);

@@ -1,13 +1,19 @@
 package io.hereabouts.rules.event;
 
+import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Reads the names and keys that the rules for events have in common. */
 public final class RuleKeys {
+    static final int MAX_NUMBER = 999_999_999;
+
     /**
-     * The valid names of collections and silence rules. A name becomes one level of the topic names of events, so it
+     * The valid names of rules. A name becomes one level of the topic names of events, so it
      * must not contain a slash or a wildcard.
      */
     private static final Pattern NAME = Pattern.compile("[^/+#\\p{C}]{1,128}");
@@ -38,10 +44,33 @@ public final class RuleKeys {
                 .orElse(ALL_TOPICS);
     }
 
+    /**
+     * Reads the descriptor under a key, which must select fixed entities.
+     *
+     * @param alternative is appended to the error message for a descriptor with a moving stage
+     */
+    static Optional<NeighborhoodDescriptor> descriptor(
+            StrictObject entry, String key, DescriptorParser parser, String alternative) {
+        return entry.textOrJson(key).flatMap(json -> entry.attempt(key, () -> descriptor(json, parser, alternative)));
+    }
+
+    private static NeighborhoodDescriptor descriptor(String json, DescriptorParser parser, String alternative) {
+        try {
+            NeighborhoodDescriptor descriptor = parser.parse(json);
+            if (descriptor.movingStage().isPresent()) {
+                throw new IllegalArgumentException(
+                        "has a moving stage, expected stages that select fixed entities" + alternative);
+            }
+            return descriptor;
+        } catch (InvalidDescriptorException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
     static double number(String text, int min, String unit) {
         if (!NUMBER.matcher(text).matches() || Double.parseDouble(text) < min) {
             throw new IllegalArgumentException(
-                    "is '" + text + "', expected " + unit + " from " + min + " to 999999999");
+                    "is '" + text + "', expected " + unit + " from " + min + " to " + MAX_NUMBER);
         }
         return Double.parseDouble(text);
     }

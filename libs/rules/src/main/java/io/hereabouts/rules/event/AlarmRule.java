@@ -1,0 +1,80 @@
+package io.hereabouts.rules.event;
+
+import io.hereabouts.model.text.Spelling;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.expression.AlarmCondition;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A rule that raises an alarm for an entity when a condition on its messages has held for {@code forMillis}
+ * milliseconds.
+ *
+ * @param collection the name of a geofence collection, for each of whose geofences the alarm is tested while the entity
+ *     is inside; null if the alarm does not depend on a place
+ * @param clear the condition that clears a raised alarm; null if the alarm is cleared when {@code raise} is false
+ */
+public record AlarmRule(
+        String name,
+        TopicFilter topic,
+        @Nullable String collection,
+        AlarmCondition raise,
+        @Nullable AlarmCondition clear,
+        long forMillis) {
+
+    /**
+     * Reads one entry of {@code alarms}. Returns empty if it has a problem, which is then recorded in the entry.
+     *
+     * @param collections the names of the document's geofence collections
+     */
+    public static Optional<AlarmRule> read(String name, StrictObject entry, Set<String> collections) {
+        RuleKeys.checkName(name, entry);
+        TopicFilter topic = RuleKeys.topic(entry);
+        String collection = entry.text("collection").orElse(null);
+        if (collection != null && !collections.contains(collection)) {
+            entry.problem(
+                    "collection",
+                    "is '" + collection + "', expected a name under 'collections'"
+                            + Spelling.didYouMean(Spelling.nearest(collection, new TreeSet<>(collections))));
+        }
+        boolean hasGeofence = entry.has("collection");
+        Optional<AlarmCondition> raise = entry.require("raise").parsed("raise", text -> condition(text, hasGeofence));
+        Optional<AlarmCondition> clear = entry.parsed("clear", text -> condition(text, hasGeofence));
+        double seconds =
+                entry.parsed("for", text -> RuleKeys.number(text, 0, "seconds")).orElse(0.0);
+        entry.refuseUnknownKeys();
+        return raise.map(condition ->
+                new AlarmRule(name, topic, collection, condition, clear.orElse(null), Math.round(seconds * 1_000)));
+    }
+
+    private static AlarmCondition condition(String text, boolean hasGeofence) {
+        AlarmCondition condition = AlarmCondition.compile(text);
+        if (condition.readsGeofence() && !hasGeofence) {
+            throw new IllegalArgumentException("uses the variable geofence, which needs the key 'collection'");
+        }
+        return condition;
+    }
+
+    /** Records a problem in the document if its alarms together can take too much work for one message. */
+    public static void checkTotalCost(List<AlarmRule> alarms, StrictObject document) {
+        // A message is tested against only one of the two conditions of an alarm.
+        long passes = alarms.stream()
+                .mapToLong(alarm -> Math.max(alarm.raise.passes(), alarm.clear == null ? 0 : alarm.clear.passes()))
+                .sum();
+        if (passes > AlarmCondition.MAX_TOTAL_PASSES) {
+            document.problem(
+                    "alarms",
+                    "the alarms together may read a message " + passes + " times, the limit is "
+                            + AlarmCondition.MAX_TOTAL_PASSES + "; use fewer alarms, or shorter patterns");
+        }
+    }
+
+    /** Returns whether a condition of this alarm reads the properties of the geofences of the named collection. */
+    public boolean readsGeofencesOf(String collectionName) {
+        return collectionName.equals(collection) && (raise.readsGeofence() || (clear != null && clear.readsGeofence()));
+    }
+}
