@@ -242,7 +242,8 @@ public final class StateCommand implements Callable<Integer> {
     }
 
     private Object[] columns() {
-        return withDistance("DISTANCE", "ENTITY", "PLACE", "EVENT TIME", "GEOFENCES", "SILENT", "LAST PAYLOAD");
+        return withDistance(
+                "DISTANCE", "ENTITY", "PLACE", "EVENT TIME", "GEOFENCES", "SILENT", "ALARMS", "LAST PAYLOAD");
     }
 
     private Object[] cells(JsonNode feature) {
@@ -253,9 +254,10 @@ public final class StateCommand implements Callable<Integer> {
                 Math.round(properties.path("distance").asDouble()) + " m",
                 feature.path("id").asText(),
                 place(feature.path("geometry")),
-                properties.path("eventTime").asText().replaceFirst("\\.\\d+", ""),
+                properties.path("eventTime").asText("-").replaceFirst("\\.\\d+", ""),
                 joined(properties.path("geofences").findValuesAsText("geofence").stream()),
                 joined(properties.path("silent").valueStream().map(JsonNode::asText)),
+                joined(properties.path("alarms").findValuesAsText("rule").stream()),
                 payload.length() > MAX_PAYLOAD_CHARACTERS
                         ? payload.substring(0, MAX_PAYLOAD_CHARACTERS) + "…"
                         : payload);
@@ -280,9 +282,13 @@ public final class StateCommand implements Callable<Integer> {
         Table table = new Table()
                 .row("entity", feature.path("id").asText())
                 .row("place", place)
-                .row("last heard", properties.path("lastHeard").asText());
+                .row("last heard", properties.path("lastHeard").asText("never"));
         properties.path("categories").forEach(each -> table.row("category", each.asText()));
         properties.path("silent").forEach(each -> table.row("silent", each.asText()));
+        for (JsonNode each : properties.path("alarms")) {
+            String format = each.hasNonNull("geofence") ? "%s at %s since %s" : "%1$s since %3$s";
+            table.row("alarm", texts(each, format, "rule", "geofence", "since"));
+        }
         for (JsonNode each : properties.path("geofences")) {
             table.row("geofence", texts(each, "%s of %s since %s", "geofence", "collection", "since"));
         }

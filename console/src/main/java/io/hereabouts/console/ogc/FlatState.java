@@ -69,7 +69,8 @@ final class FlatState {
         fixed.put("lastHeard", Fields.Type.TEXT);
         fixed.put("fixTime", Fields.Type.TEXT);
         fixed.put("accuracy", Fields.Type.NUMBER);
-        Stream.of("categories", "geofences", "silent", "topics").forEach(name -> fixed.put(name, Fields.Type.TEXT));
+        Stream.of("categories", "geofences", "silent", "alarms", "topics")
+                .forEach(name -> fixed.put(name, Fields.Type.TEXT));
         return Collections.unmodifiableMap(fixed);
     }
 
@@ -87,6 +88,7 @@ final class FlatState {
         join(row, "categories", state.path("categories").valueStream());
         join(row, "geofences", state.path("geofences").findValues("geofence").stream());
         join(row, "silent", state.path("silent").valueStream());
+        join(row, "alarms", state.path("alarms").findValues("rule").stream());
         join(row, "topics", state.path("payloads").valueStream().map(last -> last.path("topic")));
 
         Map<String, JsonNode> fields = fields(feature.path("id").asText(), state.path("payloads"));

@@ -24,13 +24,13 @@ final class EventHistory {
     /**
      * An event of the tracker.
      *
-     * @param event {@code enter}, {@code exit}, {@code inside}, {@code dwell}, {@code cross}, {@code silent} or
-     *     {@code resumed}
-     * @param geofence the entity id of the geofence; null for {@code silent} and {@code resumed}
+     * @param event the kind of event, such as {@code enter}, {@code silent} or {@code raised}
+     * @param rule the name of the collection, silence rule or alarm, as in the event's topic name
+     * @param geofence the entity id of the geofence; null if the event has none
      * @param time the event time, as in RFC 3339
-     * @param replayed whether a replayed fix has caused the event
+     * @param replayed whether a replayed message has caused the event
      */
-    record Event(String event, String entity, @Nullable String geofence, String time, boolean replayed) {}
+    record Event(String event, String rule, String entity, @Nullable String geofence, String time, boolean replayed) {}
 
     private record Entry(long sortTime, long sequence, Event event) {}
 
@@ -54,6 +54,9 @@ final class EventHistory {
     void add(JsonNode payload, long writtenAt) {
         Event event = new Event(
                 payload.path("event").asText(),
+                payload.path(payload.has("rule") ? "rule" : "collection")
+                        .asText()
+                        .intern(),
                 payload.path("entity").asText(),
                 payload.path("geofence").textValue(),
                 payload.path("time").asText(),

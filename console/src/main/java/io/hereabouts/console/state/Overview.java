@@ -159,7 +159,8 @@ record Overview(
     private static int sizeOfDetails(StateRow row) {
         PhysicalEntity physical = row.physical();
         int categories = physical == null ? 0 : physical.categories().size();
-        return row.payloads().bytes() + LIST_ITEM_BYTES * (row.geofences().size() + categories);
+        return row.payloads().bytes()
+                + LIST_ITEM_BYTES * (row.geofences().size() + row.alarms().size() + categories);
     }
 
     private ObjectNode feature(Markers.Marker marker, ObjectNode state) {

@@ -38,6 +38,7 @@ public final class OverviewApi {
 
     private record NamedEvent(
             String event,
+            String rule,
             String entity,
             @Nullable String geofence,
             @Nullable String geofenceName,
@@ -45,7 +46,8 @@ public final class OverviewApi {
             boolean replayed) {
 
         private String searchedText() {
-            return String.join(" ", event, entity, Objects.toString(geofence, ""), Objects.toString(geofenceName, ""));
+            return String.join(
+                    " ", event, rule, entity, Objects.toString(geofence, ""), Objects.toString(geofenceName, ""));
         }
     }
 
@@ -103,11 +105,13 @@ public final class OverviewApi {
     private Events events(Request request) {
         Predicate<String> search = search(request);
         String id = request.query("entity");
+        String rule = request.query("rule");
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
         // A text search also matches the names of geofences, which are looked up later, so the limit cannot be applied
         // yet.
         List<EventHistory.Event> candidates = events.find(
                 event -> (id.isEmpty() || id.equals(event.entity()) || id.equals(event.geofence()))
+                        && (rule.isEmpty() || rule.equals(event.rule()))
                         && !state.isAbsent(event.entity()),
                 request.query("q").isBlank() ? limit : Integer.MAX_VALUE);
         List<String> warnings = new ArrayList<>();
@@ -127,6 +131,7 @@ public final class OverviewApi {
         return events.stream()
                 .map(each -> new NamedEvent(
                         each.event(),
+                        each.rule(),
                         each.entity(),
                         each.geofence(),
                         Optional.ofNullable(each.geofence())

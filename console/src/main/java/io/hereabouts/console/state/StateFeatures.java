@@ -32,6 +32,11 @@ final class StateFeatures {
                 .put("collection", each.collection())
                 .put("geofence", each.geofence())
                 .put("since", Timestamps.format(each.since())));
+        ArrayNode alarms = properties.putArray("alarms");
+        entity.alarms().forEach(each -> alarms.addObject()
+                .put("rule", each.rule())
+                .put("geofence", each.geofence())
+                .put("since", Timestamps.format(each.since())));
         entity.payloads().read().ifPresent(all -> properties
                 .putArray("payloads")
                 .addAll(all.stream().map(PayloadJson::of).toList()));
@@ -40,7 +45,7 @@ final class StateFeatures {
 
     /**
      * Returns the same Feature as {@link #of}, but with null for the lists that can be long: {@code categories}, {@code
-     * geofences} and {@code payloads}.
+     * geofences}, {@code alarms} and {@code payloads}.
      */
     static ObjectNode withoutDetails(StateRow entity, OptionalDouble metres) {
         ObjectNode feature =
@@ -50,14 +55,14 @@ final class StateFeatures {
         ObjectNode properties = feature.putObject("properties");
         metres.ifPresent(distance -> properties.put("distance", Math.round(distance * 1_000) / 1_000.0));
         properties
-                .put("lastHeard", Timestamps.format(entity.lastHeard()))
-                .put("eventTime", Timestamps.format(entity.eventTime()))
+                .put("lastHeard", entity.hasPublished() ? Timestamps.format(entity.lastHeard()) : null)
+                .put("eventTime", entity.hasPublished() ? Timestamps.format(entity.eventTime()) : null)
                 .put("fixTime", entity.hasFix() ? Timestamps.format(entity.eventTime()) : null)
                 .put("accuracy", entity.accuracy() > 0 ? Float.valueOf(entity.accuracy()) : null)
                 .putNull("categories")
                 .putNull("geofences");
         entity.silent().forEach(properties.putArray("silent")::add);
-        properties.putNull("payloads");
+        properties.putNull("alarms").putNull("payloads");
         return feature;
     }
 }

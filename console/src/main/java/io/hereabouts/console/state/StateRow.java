@@ -33,6 +33,14 @@ final class StateRow {
      */
     record Presence(String collection, String geofence, long since) {}
 
+    /**
+     * An alarm that is raised for the entity.
+     *
+     * @param geofence null if the alarm has no collection
+     * @param since the time when the alarm was raised, in epoch milliseconds
+     */
+    record RaisedAlarm(String rule, @Nullable String geofence, long since) {}
+
     private final String id;
     private final long lastHeard;
     /** The longitude of the last fix, or NaN if the entity has no fix. */
@@ -43,6 +51,7 @@ final class StateRow {
     private final long eventTime;
     private final List<Presence> geofences;
     private final List<String> silent;
+    private final List<RaisedAlarm> alarms;
     private final Payloads payloads;
     private final @Nullable PhysicalEntity physical;
     private final short serial;
@@ -69,6 +78,9 @@ final class StateRow {
                         each.getCollection().intern(), each.getGeofence().intern(), each.getSince()))
                 .toList());
         this.silent = List.copyOf(state.getSilent().stream().map(String::intern).toList());
+        this.alarms = List.copyOf(state.getAlarms().stream()
+                .map(each -> new RaisedAlarm(each.getRule().intern(), each.getGeofence(), each.getSince()))
+                .toList());
         this.payloads = payloads;
         this.physical = physical;
         this.serial = serial;
@@ -84,6 +96,7 @@ final class StateRow {
         this.eventTime = state.eventTime;
         this.geofences = state.geofences;
         this.silent = state.silent;
+        this.alarms = state.alarms;
         this.payloads = state.payloads;
         this.physical = physical;
         this.serial = state.serial;
@@ -101,6 +114,11 @@ final class StateRow {
 
     String id() {
         return id;
+    }
+
+    /** Returns false for a silent member of a silence rule that has never published. Its times are then 0. */
+    boolean hasPublished() {
+        return lastHeard != 0;
     }
 
     long lastHeard() {
@@ -129,6 +147,10 @@ final class StateRow {
 
     List<String> silent() {
         return silent;
+    }
+
+    List<RaisedAlarm> alarms() {
+        return alarms;
     }
 
     Payloads payloads() {

@@ -61,11 +61,12 @@ function status(latest, events, open) {
      * @param {...Child} value
      */
     const line = (name, ...value) => [h('dt', name), h('dd', value)];
+    const duration = lastHeard ? ` for ${age(lastHeard)}` : '';
     return [
-        silent.length > 0 && h('p.error', `Silent for ${age(lastHeard)}, by the rule ${silent.join(', ')}.`),
+        silent.length > 0 && h('p.error', `Silent${duration}, by the rule ${silent.join(', ')}.`),
         h(
             'dl.pairs',
-            line('Last heard', moment(lastHeard)),
+            line('Last heard', lastHeard ? moment(lastHeard) : 'never'),
             fixTime && line('Last fix', moment(fixTime), accuracy != null && `, ±${number(accuracy)} m`),
             geofences
                 ?.slice(0, MAX_INSIDE)

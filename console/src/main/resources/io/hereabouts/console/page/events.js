@@ -8,7 +8,9 @@ import { age, clock } from './time.js';
 /** @typedef {Message & {event: string}} LiveEvent one of the events of a message, such as `enter area` */
 
 /** The badge color of each event. This is a Map, because a publisher could send an event name such as `constructor`. */
-const TONES = new Map(Object.entries({ enter: 'good', resumed: 'good', exit: 'warn', silent: 'bad' }));
+const TONES = new Map(
+    Object.entries({ enter: 'good', resumed: 'good', cleared: 'good', exit: 'warn', silent: 'bad', raised: 'bad' }),
+);
 
 /**
  * Returns a colored badge for an event. The text is the event's name, optionally followed by the name of a
@@ -24,12 +26,17 @@ export const eventBadge = (text) => h(`span.badge.${TONES.get(text.split(' ')[0]
  * @param {TrackerEvent} event
  * @param {() => unknown} onclick
  */
-export const eventRow = ({ event, entity, geofence, geofenceName, time, replayed }, onclick) =>
+export const eventRow = ({ event, rule, entity, geofence, geofenceName, time, replayed }, onclick) =>
     h(
         'button.item.event',
         { onclick, title: [entity, event, geofence, clock(time)].filter(Boolean).join(' · ') },
         eventBadge(event),
-        h('span', h('b', entity), geofence && ` · ${geofenceName ?? geofence}`),
+        h(
+            'span',
+            h('b', entity),
+            ['raised', 'cleared'].includes(event) && ` · ${rule}`,
+            geofence && ` · ${geofenceName ?? geofence}`,
+        ),
         replayed && h('span.badge.plain', 'replayed'),
         h('time.hint', age(time)),
     );

@@ -44,11 +44,11 @@ let fitted = 0;
 
 /**
  * Returns the time to display for an entity: that of its fix, or else of its newest payload. After a replay, it can be
- * years in the past.
+ * years in the past. It is NaN for an entity that has never published.
  *
  * @param {StateFeature['properties']} properties
  */
-const timeOf = ({ eventTime }) => Date.parse(eventTime);
+const timeOf = ({ eventTime }) => Date.parse(eventTime ?? '');
 
 /**
  * Returns the visible part of the map as the parameter `bbox`. It includes a margin, so that vehicles move smoothly

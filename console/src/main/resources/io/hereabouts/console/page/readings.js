@@ -79,7 +79,7 @@ const numbersOf = (fields) =>
  *
  * @param {string} id
  * @param {Payload[]} payloads
- * @param {string} [lastHeard] the entity's `lastHeard` in the latest state; absent for live payloads
+ * @param {string | null} [lastHeard] the entity's `lastHeard` in the latest state; absent for live payloads
  */
 export function record(id, payloads, lastHeard) {
     const topics = readingsOf(id);

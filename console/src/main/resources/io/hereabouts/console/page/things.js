@@ -153,7 +153,7 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
         isSilent,
         count,
     };
-    if (before && (east || north || time !== before.time)) {
+    if (before && (east || north || !Object.is(time, before.time))) {
         const isJump = Math.abs(time - before.time) > MAX_GAP_MILLIS;
         thing.from = isJump ? to : between(before, progress(before));
         thing.changed = performance.now();
@@ -313,7 +313,7 @@ function labelOf({ id, name, time, value, isSilent }) {
     return [
         title.length > 32 ? `${title.slice(0, 31)}…` : title,
         value != null && number(value),
-        isSilent ? `silent, ${age(time)}` : now() - time > OLD_MILLIS && age(time),
+        isSilent ? `silent, ${Number.isNaN(time) ? 'never heard' : age(time)}` : now() - time > OLD_MILLIS && age(time),
     ]
         .filter(Boolean)
         .join(' · ');

@@ -34,12 +34,14 @@ export function clock(time) {
 }
 
 /**
- * Formats the time elapsed since `time` in its largest unit, such as `12 s`, `5 min` or `3 d`.
+ * Formats the time elapsed since `time` in its largest unit, such as `12 s`, `5 min` or `3 d`. Without a valid time,
+ * the result is `never`.
  *
  * @param {Time} time
  */
 export function age(time) {
     const seconds = Math.max(0, (now() - new Date(time).getTime()) / 1000);
+    if (Number.isNaN(seconds)) return 'never';
     const [unit, length] = UNITS.find(([, length]) => seconds >= length) ?? ['s', 1];
     return `${Math.floor(seconds / length)}\u00a0${unit}`;
 }

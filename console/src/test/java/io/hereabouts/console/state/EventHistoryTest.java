@@ -31,6 +31,18 @@ class EventHistoryTest {
                 .endsWith(tuple("long-ago", true));
     }
 
+    @Test
+    void shouldAttributeAnEventToTheRuleInItsTopicName() {
+        history.add(event("van/7", "2026-05-04T10:15:00Z").put("collection", "schools"), NOW);
+        history.add(
+                event("van/7", "2026-05-04T10:15:00Z")
+                        .put("collection", "schools")
+                        .put("rule", "speeding"),
+                NOW);
+
+        assertThat(history.find(event -> true, 9)).extracting(Event::rule).containsExactly("speeding", "schools");
+    }
+
     private static ObjectNode event(String entity, String time) {
         return JsonNodeFactory.instance
                 .objectNode()

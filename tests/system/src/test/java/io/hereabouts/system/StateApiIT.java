@@ -23,6 +23,7 @@ import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.StateAlarm;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -139,6 +140,7 @@ class StateApiIT {
                         false,
                         List.of(new StatePayload("air", TIME + 20_000, UTF_8.encode("{\"wind\": {\"speed\": 3.5}}"))),
                         List.of(),
+                        List.of(),
                         List.of())));
         write("bad", new byte[] {1, 2, 3});
         // Kafka completes a commit in the background, but before it accepts the next transaction. This write therefore
@@ -226,9 +228,12 @@ class StateApiIT {
     @Test
     void shouldPrintTheSameOnTheCommandLine() throws Exception {
         assertThat(command("--near", "13.51,52.5", "--limit", "1"))
-                .containsPattern("679 m +van/2 +13.5,52.5 +2026-05-04T10:15:00Z +depot/1 +vans +\\{\"speed\":57}")
+                .containsPattern(
+                        "679 m +van/2 +13.5,52.5 +2026-05-04T10:15:00Z +depot/1 +vans +speeding +\\{\"speed\":57}")
                 .contains("1 entity; ");
-        assertThat(command("van/1 +%")).contains("13.4,52.5 ± 5.0 m at 2026", "depot/1 of depots since 2026");
+        assertThat(command("van/1 +%"))
+                .contains(
+                        "13.4,52.5 ± 5.0 m at 2026", "depot/1 of depots since 2026", "speeding at depot/1 since 2026");
         assertThat(new ObjectMapper()
                         .readTree(command("--within", "ENTITY (depot/1)", "--filter", "payload.speed > 50", "--json"))
                         .findValuesAsText("id"))
@@ -329,7 +334,7 @@ class StateApiIT {
         assertThat(gdal.ogrinfo("-oo", "PAGE_SIZE=1", ogc(), "state"))
                 .contains("id (String) = van/1 +%", "POINT (13.4 52.5)", "speed (Real) = 57", "text (String) = 1 2")
                 .contains("eventTime (DateTime) = 2026/05/04 10:15:00+00", "geofences (String) = depot/1")
-                .contains("wind.speed (Real) = 3.5");
+                .contains("wind.speed (Real) = 3.5", "alarms (String) = speeding");
         for (String time : List.of("eventTime > '2026-05-04T10:15:10'", "lastHeard > '2026/05/04 10:15:30'")) {
             assertThat(gdal.ogrinfo("-q", "-where", time, ogc(), "state"))
                     .containsOnlyOnce("OGRFeature")
@@ -477,7 +482,8 @@ class StateApiIT {
                         new StatePayload("text", TIME, UTF_8.encode("1 2")),
                         new StatePayload("json", TIME, UTF_8.encode("{\"speed\": 57}"))),
                 List.of(new StateGeofence("depots", "depot/1", TIME)),
-                List.of("vans")));
+                List.of("vans"),
+                List.of(new StateAlarm("speeding", "depot/1", TIME))));
     }
 
     private static void write(String entity, byte @Nullable [] value) throws Exception {
