@@ -251,7 +251,9 @@ class TrackerFailoverIT {
     @Test
     @Tag("chaos")
     void shouldKeepVisitsAndTimersThroughAnExpansionWhileTheTrackerIsStopped() throws Exception {
-        startStack(VANS, List.of(DEPOT));
+        String rules = VANS.replace("{vans:", "{depots: {after: 8, entities: {stages: [{categories: [depot]}]}}, vans:")
+                + "alarms: {watched: {raise: \"topic == 'fleet/watched'\"}}";
+        startStack(rules, List.of(DEPOT));
         Component tracker = startTrackerComponent();
         publish("fleet/watched", "van/1", AT_THE_DEPOT);
         events.awaitAtLeast(1);
@@ -267,11 +269,15 @@ class TrackerFailoverIT {
         publish("fleet/gps", "van/2", AWAY);
         startTrackerComponent();
         expand();
+        publish("fleet/gps", "van/1", AT_THE_DEPOT);
         startTimers();
 
-        events.awaitAtLeast(4);
+        events.awaitAtLeast(7);
         assertThat(eventsByVan())
-                .isEqualTo(Map.of("van/1", List.of("enter", "silent"), "van/2", List.of("enter", "exit")));
+                .isEqualTo(Map.of(
+                        "van/1", List.of("enter", "raised", "cleared", "silent"),
+                        "van/2", List.of("enter", "exit"),
+                        "depot/1", List.of("silent")));
     }
 
     private Component startTrackerComponent() throws Exception {

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -64,8 +65,14 @@ class TrackerIT {
                        detect: 'enter,exit,dwell', dwell: 2}
             silence:
               vans: {topic: 'fleet/#', after: 3}
+              meters: {after: 3, entities: {stages: [{categories: [meter]}]}}
+            alarms:
+              low-fuel: {topic: 'fleet/7', collection: depots, raise: 'payload.fuel < 50', for: 2}
+              typo: {topic: 'fleet/7', raise: 'payload.feul < 50'}
+            %2$s
             """
-                    .formatted("detect: 'enter,exit,inside,dwell,cross', dwell: 150, hysteresis: 30");
+                    .formatted(
+                            "detect: 'enter,exit,inside,dwell,cross', dwell: 150, hysteresis: 30", BerlinAlarms.RULES);
 
     private static final String SECURITY =
             """
@@ -82,7 +89,7 @@ class TrackerIT {
             """
                     .formatted(PasswordHash.of("secret"));
 
-    private static final int MAX_ENTITIES = 100;
+    private static final int MAX_ENTITIES = 300;
 
     private final Random random = new Random(55);
     private final List<PhysicalEntity> sites = new ArrayList<>();
@@ -116,7 +123,9 @@ class TrackerIT {
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         OpsEndpoint endpoint = cluster.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
         metrics = endpoint.metrics();
-        List<PhysicalEntity> world = Stream.concat(sites.stream(), Stream.of(entity("depot/1", "POINT (11.5 48.1)")))
+        List<PhysicalEntity> world = Stream.concat(
+                        sites.stream(),
+                        Stream.of(entity("depot/1", "POINT (11.5 48.1)"), entity("meter/1", "POINT (11 48)")))
                 .toList();
         stack = cluster.add(EmbeddedStack.launch(settings, metrics, world, health, line -> {}));
         stack.serve(endpoint);
@@ -237,6 +246,7 @@ class TrackerIT {
         await().untilAsserted(() -> {
             JsonNode van = api.expect(200, "GET", "state/van%2F7", "");
             assertThat(van.toString()).contains("[11.5,48.1]", "depot/1", "\"vans\"", "fuel");
+            assertThat(van.at("/properties/alarms/0/rule").asText()).isEqualTo("low-fuel");
         });
 
         gateway.publish("fleet/7", AT_LEAST_ONCE, "{}", "entity", "van/7", "location", "geo:48.2,11.5");
@@ -244,6 +254,55 @@ class TrackerIT {
         vanEvents.awaitAtLeast(5);
         assertThat(vanEvents.byEntity(event -> event.path("event").asText()).get("van/7"))
                 .startsWith("enter", "dwell", "silent", "resumed", "exit");
+        await().untilAsserted(() -> assertThat(
+                        api.expect(200, "GET", "events?rule=low-fuel", "").findValuesAsText("event"))
+                .containsExactly("cleared", "raised"));
+    }
+
+    @Test
+    @Order(4)
+    void shouldListAMemberThatHasNeverPublishedAsSilentAndNotAsHeard() throws Exception {
+        await().until(() -> api.send("GET", "state/meter%2F1", "").statusCode() == 200);
+
+        assertThat(api.expect(200, "GET", "state/meter%2F1", "").toString().replace('"', '\''))
+                .contains("[11.0,48.0]", "'lastHeard':null,'eventTime':null", "'silent':['meters']");
+        assertThat(api.expect(200, "GET", "state?max-age=3600", "").findValuesAsText("id"))
+                .doesNotContain("meter/1");
+    }
+
+    @Test
+    @Order(1)
+    void shouldRaiseTheAlarmsOnBerlinsReadingsThatSqlComputes() throws Exception {
+        assertAlarmsEqualSql("detector/", 2_500);
+    }
+
+    @Test
+    @Order(10)
+    @Tag("real-data")
+    void shouldRaiseTheAlarmsOnAMonthOfBerlinsReadingsThatSqlComputes() throws Exception {
+        assertAlarmsEqualSql("month/", Integer.MAX_VALUE);
+    }
+
+    /** Replays the readings, and then publishes them live. Neither must disturb the other. */
+    private void assertAlarmsEqualSql(String prefix, int readings) throws Exception {
+        BerlinAlarms berlin = new BerlinAlarms(prefix, readings);
+        Map<String, List<String>> expected = berlin.expectedEvents();
+        assertThat(expected.toString()).contains("slow cleared", "busy cleared", "jam cleared");
+        for (boolean isReplayed : List.of(true, false)) {
+            TrackerEvents events = new TrackerEvents();
+            try (MqttTestClient office = MqttTestClient.connected(stack.mqttPort(), "traffic", events)) {
+                office.subscribe(
+                        "$hereabouts/events/+/+",
+                        AT_LEAST_ONCE,
+                        "content-filter",
+                        "entity.startsWith('" + prefix + "')");
+                berlin.publish(gateway, isReplayed);
+                events.awaitAtLeast(
+                        expected.values().stream().mapToInt(List::size).sum());
+            }
+            assertThat(events.byEntity(BerlinAlarms::describe)).isEqualTo(expected);
+            assertThat(events.all()).allMatch(event -> event.has("replayed") == isReplayed);
+        }
     }
 
     @Test
@@ -285,7 +344,9 @@ class TrackerIT {
         String refusal = "The tracker ignores new entities of user gw";
         await().untilAsserted(() -> assertThat(warnings()).contains(refusal));
         assertThat(metrics.get("hereabouts.tracker.full").gauge().value()).isOne();
-        assertThat(doctor()).containsPattern("(?m)^FAILED +tracker +" + refusal + ".* such as gw/");
+        assertThat(doctor())
+                .containsPattern("(?m)^FAILED +tracker +" + refusal + ".* such as gw/")
+                .contains("alarms.typo cannot evaluate 'raise' for any recent message: payload.feul is missing");
 
         gateway.publish("fleet/9", AT_LEAST_ONCE, "{}", "entity", "van/9", "location", "geo:48.1,11.5");
         await().until(() -> api.send("GET", "state/van%2F9", "").statusCode() == 200);
