@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +37,8 @@ final class FleetLoad implements AutoCloseable {
          * Enter and exit events that the tracker detects, for the geofence collection with the same name as this load.
          */
         COLLECTION,
+        /** The same as {@link #COLLECTION}, but each fix has a JSON payload that alarms can test. */
+        TELEMETRY,
         /** The events of that collection, which are counted, but neither predicted nor awaited. */
         ANY_EVENTS,
         /** The fixes themselves, through a plain subscription. */
@@ -48,6 +51,14 @@ final class FleetLoad implements AutoCloseable {
     private static final int WRITE_BYTES = 1 << 16;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final byte[] PAYLOAD = {'x'};
+
+    /** The payloads of {@link Mode#TELEMETRY}. One in a hundred has a speed of more than 100. */
+    private static final List<byte[]> TELEMETRY = IntStream.rangeClosed(2, 101)
+            .mapToObj(speed -> "{\"speed\":%d,\"fuel\":61.5,\"temperature\":88,\"rpm\":1900,\"door\":\"closed\"}"
+                    .formatted(speed)
+                    .getBytes(UTF_8))
+            .toList();
+
     private static final Pattern ENTITY = Pattern.compile("\"entity\":\"([^\"]+)\"");
 
     /** A pseudo-event that represents the delivery of the fix itself, in {@link Mode#FIXES}. */
@@ -109,7 +120,7 @@ final class FleetLoad implements AutoCloseable {
         LoadClient subscriber = clients.connect(name + "-subscriber", 0, new Listener(-1));
         switch (mode) {
             case DETECT -> subscribeToSites(subscriber);
-            case COLLECTION, ANY_EVENTS -> subscriber.subscribe(TrackerTopics.EVENTS + name + "/#", 1);
+            case COLLECTION, TELEMETRY, ANY_EVENTS -> subscriber.subscribe(TrackerTopics.EVENTS + name + "/#", 1);
             case FIXES -> subscriber.subscribe(name + "/#", 1);
         }
     }
@@ -165,7 +176,7 @@ final class FleetLoad implements AutoCloseable {
                 switch (mode) {
                     case FIXES -> List.of(DELIVERY);
                     case ANY_EVENTS -> List.of();
-                    case DETECT, COLLECTION -> fleet.events(vehicle, fixOfVehicle);
+                    case DETECT, COLLECTION, TELEMETRY -> fleet.events(vehicle, fixOfVehicle);
                 };
         int publisher = vehicle % PUBLISHERS;
         outstanding.set(slot(sent), 1 + events.size());
@@ -174,7 +185,8 @@ final class FleetLoad implements AutoCloseable {
         String id = name + "/" + vehicle;
         String location = fleet.waypoint(vehicle, fixOfVehicle).location().toString();
         byte[] properties = PacketWriter.userProperties(NAMES.entity(), id, NAMES.location(), location);
-        publishers.get(publisher).publish(writers.get(publisher), 1, PacketWriter.string(id), properties, PAYLOAD);
+        byte[] payload = mode == Mode.TELEMETRY ? TELEMETRY.get((int) ((99 + vehicle + fixOfVehicle) % 100)) : PAYLOAD;
+        publishers.get(publisher).publish(writers.get(publisher), 1, PacketWriter.string(id), properties, payload);
     }
 
     private int slot(long fix) {
@@ -243,7 +255,7 @@ final class FleetLoad implements AutoCloseable {
                     LoadClient.userProperties(properties, NAMES.detect())
                             .forEach(event ->
                                     arrived(topicName, new Fleet.Event(lastNumber(event), event.startsWith("exit"))));
-                case COLLECTION -> {
+                case COLLECTION, TELEMETRY -> {
                     Matcher entity = ENTITY.matcher(UTF_8.decode(payload));
                     if (!entity.find()) {
                         throw new IllegalStateException("the event on " + topicName + " names no entity");

@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
             "The case collections measures fixes per second, and deliveries per second while the"
                     + " tracker runs. The baselines are the same geofences as subscriptions with detect, a smaller"
                     + " collection, and a stack without a tracker. The case moving compares moving geofences with"
-                    + " fixed ones."
+                    + " fixed ones, and the case alarms measures the cost of ten alarms."
         },
         footer = "hereabouts perf e2e tracker collections --vehicles 1000")
 final class TrackerBenchmark extends Benchmark {
@@ -64,7 +64,8 @@ final class TrackerBenchmark extends Benchmark {
     /** The cases, in the order in which they run. */
     enum Case {
         COLLECTIONS,
-        MOVING;
+        MOVING,
+        ALARMS;
 
         @Override
         public String toString() {
@@ -100,6 +101,22 @@ final class TrackerBenchmark extends Benchmark {
             """
             collections:
               moving: {geofences: {moving: 'moving/*'}, distance: %d, topic: 'moving/#', hysteresis: 0}
+            """;
+
+    /** Ten alarms that test every fix. Only the first one is ever raised. */
+    private static final String TEN_ALARMS =
+            """
+            alarms:
+              speeding: {raise: 'payload.speed > 100'}
+              crawling: {raise: 'payload.speed < 1', for: 600}
+              low-fuel: {raise: 'payload.fuel < 10', clear: 'payload.fuel > 20'}
+              overfilled: {raise: 'payload.fuel > 100'}
+              hot: {raise: 'payload.temperature > 110', clear: 'payload.temperature < 100'}
+              cold: {raise: 'payload.temperature < 20 && payload.rpm > 3000'}
+              overrevving: {raise: 'payload.rpm > 5000', for: 10}
+              stalled: {raise: 'payload.rpm == 0'}
+              open-door: {raise: "payload.door == 'open' && payload.speed > 5"}
+              open-at-site: {collection: telemetry, raise: "payload.door == 'open'"}
             """;
 
     @Parameters(
@@ -175,6 +192,7 @@ final class TrackerBenchmark extends Benchmark {
                 switch (each) {
                     case COLLECTIONS -> collections(result);
                     case MOVING -> moving(result);
+                    case ALARMS -> alarms(result);
                 }
                 loads.forEach(load -> load.invariants(result));
                 loads.clear();
@@ -246,6 +264,36 @@ final class TrackerBenchmark extends Benchmark {
         result.note("aim: moving ÷ fixed geofences 0.8");
     }
 
+    /** Compares two stacks with the same collection and the same fixes, of which one also has ten alarms. */
+    private void alarms(Result.Builder result)
+            throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
+        Fleet fleet = new Fleet(sites, vehicles, seed);
+        TrackedStack plain = new TrackedStack(fleet, "plain");
+        TrackedStack alarmed = new TrackedStack(TEN_ALARMS, fleet, "telemetry");
+        CountDownLatch raised = new CountDownLatch(1);
+        MqttClients.subscribe(
+                started.add(alarmed.fixture.edge().connect("alarms", event -> raised.countDown())),
+                TrackerTopics.EVENTS + "speeding/#",
+                1);
+
+        Candidate without = new Candidate(
+                "fixes without alarms", 1, tracking(load(plain.fixture, "plain", Mode.TELEMETRY, fleet), plain));
+        Candidate with = new Candidate(
+                "fixes with ten alarms",
+                1,
+                tracking(load(alarmed.fixture, "telemetry", Mode.TELEMETRY, fleet), alarmed));
+        takeTurns(List.of(without, with));
+        if (!raised.await(TRACKER_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            throw new MeasurementException("the tracker has raised no alarm");
+        }
+
+        result.figure(without.measurement());
+        result.figure(with.measurement());
+        new Figures(result, progress)
+                .atLeast(0.7, "fixes, with ten alarms ÷ without", with.measurement(), without.measurement());
+        result.note("aim: with ten alarms ÷ without 0.9");
+    }
+
     private FleetLoad load(StackFixture stack, String name, Mode mode, Fleet fleet)
             throws IOException, InterruptedException {
         progress.line("connecting and subscribing: " + name);
@@ -312,15 +360,20 @@ final class TrackerBenchmark extends Benchmark {
             admin = started.add(Admin.create(wiring.kafka().base("hereabouts-perf")));
         }
 
+        TrackedStack(Fleet fleet, String... collections)
+                throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
+            this(/* otherRules= */ "", fleet, collections);
+        }
+
         /**
          * Starts the stack and imports the fleet's sites. Returns when the tracker has loaded all sites into each
          * collection.
          */
-        TrackedStack(Fleet fleet, String... collections)
+        TrackedStack(String otherRules, Fleet fleet, String... collections)
                 throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
             this(Stream.of(collections)
                     .map(name -> COLLECTION.formatted(name, Fleet.RADIUS_METRES))
-                    .collect(Collectors.joining("", "collections:\n", "")));
+                    .collect(Collectors.joining("", "collections:\n", otherRules)));
             progress.line("importing " + fleet.sites().size() + " sites");
             List<PhysicalEntity> world = new ArrayList<>();
             fleet.sites().forEach(centre -> world.add(site("site/" + world.size(), centre)));

@@ -115,7 +115,10 @@ class BenchmarksIT {
         Result result = Benchmarks.run(
                 "e2e tracker --vehicles 20 --sites 20 --many-sites 40 --window 80 --seconds 1 --warm-up 0 --rounds 1");
 
-        assertThat(result.invariants()).contains(new Invariant("collection: unexpected events or deliveries", 0, 0));
+        assertThat(result.invariants())
+                .contains(
+                        new Invariant("collection: unexpected events or deliveries", 0, 0),
+                        new Invariant("telemetry: unexpected events or deliveries", 0, 0));
     }
 
     @Test
