@@ -10,13 +10,9 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -28,31 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Positions implements HealthCheck, AutoCloseable {
 
-    /** Receives the changes of one entity's position on the thread that reads Kafka, and must not block. */
-    public interface Listener {
-
-        /**
-         * Called when loading has found a position, after each new fix, and when the position has ended.
-         *
-         * @param position null if the fix has become too old, or if the entity was forgotten
-         */
-        void moved(String entity, @Nullable Position position);
-    }
-
-    private static final long EXPIRY_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
     private static final long EVICTION_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
-
-    /** The listeners of one entity, and the position that they know. */
-    private static final class Watch {
-        final Set<Listener> listeners = new LinkedHashSet<>();
-
-        @Nullable
-        Position known;
-
-        Watch(@Nullable Position known) {
-            this.known = known;
-        }
-    }
 
     private final Duration maxAge;
     private final Clock clock;
@@ -60,8 +32,7 @@ public final class Positions implements HealthCheck, AutoCloseable {
     private final Map<String, Position> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
-    // The remaining fields are guarded by this object's monitor.
-    private final Map<String, Watch> watches = new HashMap<>();
+    /** Guarded by this object's monitor. */
     private boolean mayStart = true;
 
     /** Creates a table without Kafka, which has only the positions that are passed to {@link #put}. */
@@ -77,8 +48,7 @@ public final class Positions implements HealthCheck, AutoCloseable {
     }
 
     /**
-     * Creates a table that follows the Kafka topic {@code state} from the first call of {@link #load} or
-     * {@link #watch}.
+     * Creates a table that follows the Kafka topic {@code state} from the first call of {@link #load}.
      *
      * @param maxAge the setting {@code positions.max-age}
      */
@@ -90,10 +60,6 @@ public final class Positions implements HealthCheck, AutoCloseable {
                 maxAge,
                 Clock.systemUTC(),
                 positions -> new StateFollower(kafka, topics, clientId, positions.new Feed(updates), badRecords));
-    }
-
-    public Duration maxAge() {
-        return maxAge;
     }
 
     /**
@@ -120,55 +86,13 @@ public final class Positions implements HealthCheck, AutoCloseable {
         return position.time() >= clock.millis() - maxAge.toMillis();
     }
 
-    /** Adds a listener for an entity. To miss no change, call this method first, and then {@link #of}. */
-    public synchronized void watch(String entity, Listener listener) {
-        watches.computeIfAbsent(entity, id -> new Watch(of(id))).listeners.add(listener);
-        var unused = load();
-    }
-
-    /** Removes a listener. A call that is already under way can still reach it. */
-    public synchronized void unwatch(String entity, Listener listener) {
-        Watch watch = watches.get(entity);
-        if (watch != null && watch.listeners.remove(listener) && watch.listeners.isEmpty()) {
-            watches.remove(entity);
-        }
-    }
-
-    /**
-     * Sets or removes the position of an entity, and notifies its listeners. Only one thread may call this method and
-     * {@link #expire}.
-     */
+    /** Sets or removes the position of an entity. Only one thread may call this method. */
     public void put(String entity, @Nullable Position position) {
         if (position == null || !isRecent(position)) {
             positions.remove(entity);
         } else if (!position.isSameFix(positions.get(entity))) {
             positions.put(entity, position);
         }
-        notifyOf(entity);
-    }
-
-    /** Notifies the listeners of each entity whose fix has become too old. */
-    public void expire() {
-        watchedEntities().forEach(this::notifyOf);
-    }
-
-    private synchronized List<String> watchedEntities() {
-        return List.copyOf(watches.keySet());
-    }
-
-    private void notifyOf(String entity) {
-        Position position;
-        List<Listener> listeners;
-        synchronized (this) {
-            Watch watch = watches.get(entity);
-            position = watch == null ? null : of(entity);
-            if (watch == null || Objects.equals(position, watch.known)) {
-                return;
-            }
-            watch.known = position;
-            listeners = List.copyOf(watch.listeners);
-        }
-        listeners.forEach(listener -> listener.moved(entity, position));
     }
 
     @Override
@@ -195,7 +119,6 @@ public final class Positions implements HealthCheck, AutoCloseable {
     /** Applies the Kafka topic to the positions, on the follower's thread. */
     private final class Feed implements StateFollower.Table {
         private final Counter updates;
-        private long expiredAt = System.nanoTime();
         private long evictedAt = System.nanoTime();
 
         Feed(Counter updates) {
@@ -215,7 +138,6 @@ public final class Positions implements HealthCheck, AutoCloseable {
         @Override
         public void clear() {
             positions.clear();
-            expire();
         }
 
         @Override
@@ -225,12 +147,8 @@ public final class Positions implements HealthCheck, AutoCloseable {
 
         @Override
         public void maintain() {
+            loaded.complete(null);
             long now = System.nanoTime();
-            if (!loaded.isDone() || now - expiredAt >= EXPIRY_INTERVAL_NANOS) {
-                expiredAt = now;
-                expire();
-                loaded.complete(null);
-            }
             if (now - evictedAt >= EVICTION_INTERVAL_NANOS) {
                 evictedAt = now;
                 positions.values().removeIf(position -> !isRecent(position));

@@ -16,7 +16,6 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -50,13 +49,10 @@ class PositionsIT {
         write("bus/replayed", state(1, now, /* replayed= */ true));
         write("bus/old", state(1, now - MAX_AGE.toMillis() - 1, /* replayed= */ false));
         write("bus/damaged", new byte[] {1, 2, 3});
-        List<String> moves = new CopyOnWriteArrayList<>();
 
         try (Positions positions = Positions.following(kafka, topics, "test", MAX_AGE, metrics)) {
-            positions.watch("bus/7", (entity, position) -> moves.add(position == null ? "gone" : "" + position.lon()));
             positions.load().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
-            assertThat(moves).containsExactly("2.0");
             assertThat(positions.of("bus/7")).isEqualTo(new Position(2, 50, now, now + 1));
             assertThat(positions.of("bus/replayed")).isNull();
             assertThat(positions.of("bus/old")).isNull();
@@ -64,10 +60,10 @@ class PositionsIT {
                     .isEqualTo(1);
 
             write("bus/7", state(3, now, /* replayed= */ false));
-            write("bus/7", null);
+            await().atMost(TIMEOUT).until(() -> new Position(3, 50, now, now + 1).equals(positions.of("bus/7")));
 
-            await().atMost(TIMEOUT).until(() -> moves.contains("gone"));
-            assertThat(moves).containsExactly("2.0", "3.0", "gone");
+            write("bus/7", null);
+            await().atMost(TIMEOUT).until(() -> positions.of("bus/7") == null);
         }
     }
 
