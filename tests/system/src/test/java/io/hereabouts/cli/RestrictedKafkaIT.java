@@ -116,7 +116,7 @@ class RestrictedKafkaIT {
         assertThat(check.err())
                 .containsPattern("warning: hereabouts.deliveries.idle, hereabouts.deliveries.one: segment.bytes is")
                 .doesNotContain("not checked");
-        assertThat(succeed("doctor -p " + stack.mqttPort())).containsPattern("ok +topics +15 exist");
+        assertThat(succeed("doctor -p " + stack.mqttPort())).containsPattern("ok +topics +16 exist");
     }
 
     @Test
