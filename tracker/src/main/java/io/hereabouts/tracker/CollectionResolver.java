@@ -43,8 +43,8 @@ final class CollectionResolver {
      * @param isReadByAlarms whether an alarm reads the properties of the geofences
      */
     private record Definition(CollectionRule rule, boolean isReadByAlarms) {
-        Definition(CollectionRule rule, RuleSet file) {
-            this(rule, file.alarms().stream().anyMatch(alarm -> alarm.readsGeofencesOf(rule.name())));
+        Definition(CollectionRule rule, RuleSet document) {
+            this(rule, document.alarms().stream().anyMatch(alarm -> alarm.readsGeofencesOf(rule.name())));
         }
     }
 
@@ -65,7 +65,7 @@ final class CollectionResolver {
     private final Map<String, String> warnings = new ConcurrentHashMap<>();
 
     private long worldVersion = -1;
-    private volatile @Nullable Rules rules;
+    private volatile @Nullable ResolvedRules rules;
 
     /**
      * @param maxGeofences the maximum number of geofences in all collections together, which bounds their memory. It
@@ -85,7 +85,7 @@ final class CollectionResolver {
      * Returns the rules with the current geofences of their collections. {@link #update} must have succeeded at
      * least once.
      */
-    Rules rules() {
+    ResolvedRules rules() {
         return Objects.requireNonNull(rules);
     }
 
@@ -102,7 +102,7 @@ final class CollectionResolver {
         List<RuleProblem> problems = new ArrayList<>();
         byName.forEach((name, text) -> problems.add(new RuleProblem("collections", name, text)));
         problems.addAll(silenceRules.problems());
-        Rules current = rules;
+        ResolvedRules current = rules;
         if (current != null) {
             current.alarms().forEach((name, alarm) -> alarm.problem()
                     .ifPresent(text -> problems.add(new RuleProblem("alarms", name, text))));
@@ -118,30 +118,30 @@ final class CollectionResolver {
      * @throws WorldUnavailableException if the world model cannot be read. The rules then stay unchanged, and the next
      *     call tries again.
      */
-    boolean update(RuleSet file, Duration wait) throws WorldUnavailableException, InterruptedException {
-        Rules before = rules;
-        boolean isNewFile = before == null || !before.file().equals(file);
+    boolean update(RuleSet document, Duration wait) throws WorldUnavailableException, InterruptedException {
+        ResolvedRules before = rules;
+        boolean isNewDocument = before == null || !before.document().equals(document);
         if (worldVersion < 0) {
             worldVersion = world.version();
         }
-        List<WorldChange> changes = world.awaitChanges(worldVersion, isNewFile ? Duration.ZERO : wait);
+        List<WorldChange> changes = world.awaitChanges(worldVersion, isNewDocument ? Duration.ZERO : wait);
         Map<String, GeofenceCollection> collections = new HashMap<>();
         Map<String, ResolutionAttempt> attempted = new HashMap<>();
-        boolean hasChanged = isNewFile;
-        int geofences = file.collections().stream()
+        boolean hasChanged = isNewDocument;
+        int geofences = document.collections().stream()
                 .mapToInt(
                         rule -> before == null ? 0 : sizeOf(before.collections().get(rule.name())))
                 .sum();
-        for (CollectionRule rule : file.collections()) {
+        for (CollectionRule rule : document.collections()) {
             if (rule.isMoving()) {
                 continue;
             }
             GeofenceCollection last =
                     before == null ? null : before.collections().get(rule.name());
             GeofenceCollection next = last;
-            Definition definition = new Definition(rule, file);
+            Definition definition = new Definition(rule, document);
             if (isOutdated(definition, changes)) {
-                if (isSuperseded.test(file)) {
+                if (isSuperseded.test(document)) {
                     return false;
                 }
                 next = resolve(definition, last, maxGeofences - (geofences - sizeOf(last)), attempted);
@@ -152,11 +152,11 @@ final class CollectionResolver {
                 hasChanged |= next != last;
             }
         }
-        Map<String, Set<String>> members = silenceRules.update(file.silenceRules(), changes);
+        Map<String, Set<String>> members = silenceRules.update(document.silenceRules(), changes);
         hasChanged |= before != null && !before.members().equals(members);
         long epoch = before == null ? 0 : before.epoch() + (hasChanged ? 1 : 0);
-        Rules next =
-                new Rules(file, Map.copyOf(collections), followMoving(file), members, alarmsOf(file, before), epoch);
+        ResolvedRules next = new ResolvedRules(
+                document, Map.copyOf(collections), followMoving(document), members, alarmsOf(document, before), epoch);
         attempts.putAll(attempted);
         List.of(attempts, failures, warnings)
                 .forEach(byName -> byName.keySet().removeIf(name -> !next.definesCollection(name)));
@@ -170,9 +170,9 @@ final class CollectionResolver {
     }
 
     /** Returns the moving geofences of the rules. If these collections have changed, waits for their positions. */
-    private MovingEntities followMoving(RuleSet file) throws InterruptedException {
+    private MovingEntities followMoving(RuleSet document) throws InterruptedException {
         List<CollectionRule> wanted =
-                file.collections().stream().filter(CollectionRule::isMoving).toList();
+                document.collections().stream().filter(CollectionRule::isMoving).toList();
         MovingEntities moving = rules == null ? MovingEntities.NONE : rules().moving();
         if (!moving.rules().equals(wanted)) {
             moving = positions.follow(wanted);
@@ -192,9 +192,9 @@ final class CollectionResolver {
     }
 
     /** Returns the alarms of new rules. An unchanged alarm keeps its record of failures. */
-    private static Map<String, Alarm> alarmsOf(RuleSet file, @Nullable Rules before) {
+    private static Map<String, Alarm> alarmsOf(RuleSet document, @Nullable ResolvedRules before) {
         Map<String, Alarm> alarms = new LinkedHashMap<>();
-        for (AlarmRule rule : file.alarms()) {
+        for (AlarmRule rule : document.alarms()) {
             Alarm last = before == null ? null : before.alarms().get(rule.name());
             alarms.put(rule.name(), last != null && last.rule().equals(rule) ? last : new Alarm(rule));
         }

@@ -41,7 +41,7 @@ final class EntityAlarms {
             (span, since) -> new ReplayedAlarms(since, span.getTime(), span.getAlarms()));
 
     private final String entity;
-    private final Rules rules;
+    private final ResolvedRules rules;
     private final Trip live;
     private final ReplayedTrips replayed;
     private final long now;
@@ -58,7 +58,7 @@ final class EntityAlarms {
     EntityAlarms(
             String entity,
             List<AlarmTrack> stored,
-            Rules rules,
+            ResolvedRules rules,
             Trip live,
             ReplayedTrips replayed,
             long now,
@@ -71,7 +71,7 @@ final class EntityAlarms {
         this.events = events;
         for (AlarmTrack track : stored) {
             AlarmTrack after = afterChange(track, TrackerEvent.REMOVED);
-            if (rules.alarms().containsKey(track.getRule()) || !rules.hasFile()) {
+            if (rules.alarms().containsKey(track.getRule()) || !rules.areStored()) {
                 tracks.put(track.getRule(), after);
             } else {
                 changed = true;
@@ -222,7 +222,7 @@ final class EntityAlarms {
             String reason,
             @Nullable MessageContent message) {
         List<OpenAlarm> alarms = open.toRecords();
-        if (alarms.isEmpty() || !rules.hasFile()) {
+        if (alarms.isEmpty() || !rules.areStored()) {
             return;
         }
         Alarm alarm = rules.alarms().get(name);

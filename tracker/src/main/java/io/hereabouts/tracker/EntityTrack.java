@@ -37,7 +37,7 @@ final class EntityTrack {
     private static final Comparator<StatePayload> BY_TIME = Comparator.comparingLong(StatePayload::getTime);
 
     private final String entity;
-    private final Rules rules;
+    private final ResolvedRules rules;
     private final List<StatePayload> payloads = new ArrayList<>();
     private final List<TrackerEvent> events = new ArrayList<>();
     private final Trip live;
@@ -56,7 +56,7 @@ final class EntityTrack {
      * @param stored the stored state, or null for a new entity
      * @param now the time to use for the events that changes of geofences cause
      */
-    EntityTrack(String entity, @Nullable TrackedEntity stored, Rules rules, long now) {
+    EntityTrack(String entity, @Nullable TrackedEntity stored, ResolvedRules rules, long now) {
         this.entity = entity;
         this.rules = rules;
         GeofenceVisits visits = GeofenceVisits.live(entity, now, events);

@@ -20,12 +20,12 @@ final class ReplayedTrips {
             trip -> trip.getFix().getTime(),
             (trip, since) -> new ReplayedTrip(since, trip.getFix(), trip.getFixTopic(), trip.getTracks()));
 
-    private final Rules rules;
+    private final ResolvedRules rules;
     private final GeofenceVisits visits;
     private final List<ReplayedTrip> trips;
     private boolean changed;
 
-    ReplayedTrips(Rules rules, GeofenceVisits visits, List<ReplayedTrip> stored) {
+    ReplayedTrips(ResolvedRules rules, GeofenceVisits visits, List<ReplayedTrip> stored) {
         this.rules = rules;
         this.visits = visits;
         this.trips = new ArrayList<>(stored);

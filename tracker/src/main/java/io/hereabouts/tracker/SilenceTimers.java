@@ -41,7 +41,7 @@ final class SilenceTimers {
     }
 
     private final String entity;
-    private final Rules rules;
+    private final ResolvedRules rules;
     private final long now;
     private final Listener listener;
     private final List<LiveTopic> topics = new ArrayList<>();
@@ -54,7 +54,7 @@ final class SilenceTimers {
      * @param stored the stored state, or null for a new entity
      * @param now the time at which the entity joins the rules that have it as a new member
      */
-    SilenceTimers(String entity, @Nullable TrackedEntity stored, Rules rules, long now, Listener listener) {
+    SilenceTimers(String entity, @Nullable TrackedEntity stored, ResolvedRules rules, long now, Listener listener) {
         this.entity = entity;
         this.rules = rules;
         this.now = now;
@@ -66,7 +66,7 @@ final class SilenceTimers {
                 estimateLiveTopics(stored).forEach(this::remember);
             }
             timers.addAll(stored.getSilenceTimers());
-            changed = rules.hasFile() && timers.removeIf(this::hasNoRule);
+            changed = rules.areStored() && timers.removeIf(this::hasNoRule);
         }
     }
 
@@ -106,7 +106,7 @@ final class SilenceTimers {
     }
 
     boolean isWatchedMember() {
-        return rules.file().silenceRules().stream().anyMatch(rule -> rule.entities() != null && watches(rule));
+        return rules.document().silenceRules().stream().anyMatch(rule -> rule.entities() != null && watches(rule));
     }
 
     /** Returns whether a publication has started a timer. Otherwise it has run since the entity joined the rule. */
@@ -123,7 +123,7 @@ final class SilenceTimers {
     void onLivePublication(String topic, long appendedAt) {
         LiveTopic heard = new LiveTopic(topic, appendedAt);
         remember(heard);
-        for (SilenceRule rule : rules.file().silenceRules()) {
+        for (SilenceRule rule : rules.document().silenceRules()) {
             if (rule.topic().matches(topic) && watches(rule)) {
                 restart(rule, heard);
             }
@@ -147,7 +147,7 @@ final class SilenceTimers {
      * Without such a publication, the timer of a rule that has the entity as a member starts now.
      */
     void reconcile() {
-        for (SilenceRule rule : rules.file().silenceRules()) {
+        for (SilenceRule rule : rules.document().silenceRules()) {
             if (!watches(rule)) {
                 continue;
             }

@@ -31,7 +31,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
     private static final Duration RECOVERED_AFTER = Duration.ofMinutes(5);
 
     private final TrackerConfig config;
-    private final Supplier<Rules> rules;
+    private final Supplier<ResolvedRules> rules;
     private final TrackerMetrics metrics;
     private final GenerationsTopic generations;
     private final TrackerGroups groups;
@@ -47,7 +47,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     private long failedAt = System.nanoTime();
 
-    StreamsSupervisor(TrackerConfig config, Supplier<Rules> rules, TrackerMetrics metrics)
+    StreamsSupervisor(TrackerConfig config, Supplier<ResolvedRules> rules, TrackerMetrics metrics)
             throws InterruptedException, TimeoutException {
         this.config = config;
         this.rules = rules;

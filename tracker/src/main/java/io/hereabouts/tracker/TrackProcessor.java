@@ -90,7 +90,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private final TrackerConfig config;
     private final int partitions;
     private final long retentionMillis;
-    private final Supplier<Rules> rules;
+    private final Supplier<ResolvedRules> rules;
     private final TimerClock clock;
     private final EntityQuota quota;
     private final TrackerMetrics metrics;
@@ -121,7 +121,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     TrackProcessor(
             TrackerConfig config,
             int partitions,
-            Supplier<Rules> rules,
+            Supplier<ResolvedRules> rules,
             TimerClock clock,
             EntityQuota quota,
             TrackerMetrics metrics,

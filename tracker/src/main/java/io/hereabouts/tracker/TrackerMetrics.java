@@ -95,7 +95,7 @@ final class TrackerMetrics {
      * Registers the gauges of each geofence collection in the rules, and removes the gauges of collections that no
      * longer exist.
      */
-    void collections(Supplier<Rules> rules, Predicate<String> isStale) {
+    void collections(Supplier<ResolvedRules> rules, Predicate<String> isStale) {
         register(geofences, rules.get(), name -> {
             GeofenceCollection collection = rules.get().collections().get(name);
             MovingGeofences moving = rules.get().moving().collection(name);
@@ -105,7 +105,7 @@ final class TrackerMetrics {
     }
 
     /** Registers the gauge of each alarm in the rules, and removes the gauges of alarms that no longer exist. */
-    void alarms(Supplier<Rules> rules) {
+    void alarms(Supplier<ResolvedRules> rules) {
         failing.register(rules.get().alarms().keySet().stream()
                 .<MultiGauge.Row<?>>map(name -> MultiGauge.Row.of(Tags.of("alarm", name), () -> {
                     Alarm alarm = rules.get().alarms().get(name);
@@ -114,8 +114,8 @@ final class TrackerMetrics {
                 .toList());
     }
 
-    private static void register(MultiGauge gauge, Rules rules, ToIntFunction<String> value) {
-        gauge.register(rules.file().collections().stream()
+    private static void register(MultiGauge gauge, ResolvedRules rules, ToIntFunction<String> value) {
+        gauge.register(rules.document().collections().stream()
                 .<MultiGauge.Row<?>>map(rule ->
                         MultiGauge.Row.of(Tags.of("collection", rule.name()), () -> value.applyAsInt(rule.name())))
                 .toList());

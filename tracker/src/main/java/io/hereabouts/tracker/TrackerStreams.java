@@ -35,7 +35,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
     TrackerStreams(
             TrackerConfig config,
             TopicCatalogue topics,
-            Supplier<Rules> rules,
+            Supplier<ResolvedRules> rules,
             HeartbeatClock clock,
             TrackerMetrics metrics) {
         this.topics = topics;

@@ -30,7 +30,7 @@ final class Trip {
     private static final Comparator<TrackerEvent> EXITS_FIRST =
             Comparator.comparing(event -> Event.parse(event.name()));
 
-    private final Rules rules;
+    private final ResolvedRules rules;
     private final GeofenceVisits visits;
     private final List<CollectionTrack> tracks;
     private @Nullable StateFix fix;
@@ -44,7 +44,7 @@ final class Trip {
      * @param fixTopic the topic name of that fix; null if it is unknown
      */
     Trip(
-            Rules rules,
+            ResolvedRules rules,
             GeofenceVisits visits,
             @Nullable StateFix fix,
             @Nullable String fixTopic,
@@ -105,7 +105,7 @@ final class Trip {
         }
         changed = true;
         int firstEvent = visits.events().size();
-        for (CollectionRule rule : rules.file().collections()) {
+        for (CollectionRule rule : rules.document().collections()) {
             MovingVisits moving = movingVisits(rule.name());
             if (moving != null && !isLate && moving.takesPart(reported, topic, appendedAt, latest)) {
                 put(moving.afterFix(trackOf(rule), reported, topic, appendedAt, latest));
@@ -134,7 +134,7 @@ final class Trip {
             return;
         }
         int firstEvent = visits.events().size();
-        for (CollectionRule rule : rules.file().collections()) {
+        for (CollectionRule rule : rules.document().collections()) {
             GeofenceCollection collection = rules.collections().get(rule.name());
             try {
                 if (collection != null) {

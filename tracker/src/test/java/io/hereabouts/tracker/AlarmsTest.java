@@ -53,7 +53,7 @@ class AlarmsTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         tracker = new TrackerDriver(directory);
-        tracker.useFile(FAST);
+        tracker.useRules(FAST);
         addSchool("school/1", AT_SCHOOL, 30);
     }
 
@@ -136,7 +136,7 @@ class AlarmsTest {
 
     @Test
     void shouldStayRaisedUntilClearHolds() throws Exception {
-        tracker.useFile(FAST.replace("}}", ", clear: 'payload.speed < 20'}}"));
+        tracker.useRules(FAST.replace("}}", ", clear: 'payload.speed < 20'}}"));
 
         assertThat(send(speed(30), speed(60), speed(30), speed(61), speed(10), speed(30)))
                 .containsExactly("raised 60", "cleared 10");
@@ -175,7 +175,7 @@ class AlarmsTest {
 
     @Test
     void shouldTestTextAndCopyItUnlessItIsBinaryOrTooLarge() throws Exception {
-        tracker.useFile("alarms: {open: {raise: \"text == 'OPEN'\", clear: \"topic == 'reset'\"}}");
+        tracker.useRules("alarms: {open: {raise: \"text == 'OPEN'\", clear: \"topic == 'reset'\"}}");
         for (ByteBuffer unfit : List.of(
                 ByteBuffer.wrap(new byte[] {-1}),
                 ByteBuffer.wrap("1".repeat(70_000).getBytes(UTF_8)))) {
@@ -190,7 +190,7 @@ class AlarmsTest {
 
     @Test
     void shouldRaiseByTheEventTimesOfABurst() throws Exception {
-        tracker.useFile(FAST_FOR_10);
+        tracker.useRules(FAST_FOR_10);
         long start = tracker.now() - 100_000;
 
         assertThat(send(
@@ -205,7 +205,7 @@ class AlarmsTest {
 
     @Test
     void shouldRaiseForADeviceThatSleepsEvenThroughADuplicateAndAFailover() throws Exception {
-        tracker.useFile(FAST_FOR_10);
+        tracker.useRules(FAST_FOR_10);
         long start = tracker.now();
         send(speed(60));
         after(4);
@@ -222,7 +222,7 @@ class AlarmsTest {
 
     @Test
     void shouldPauseTheTimerDuringAnOutage() throws Exception {
-        tracker.useFile(FAST_FOR_10);
+        tracker.useRules(FAST_FOR_10);
         send(speed(60));
         tracker.passWithoutEdges(ofHours(1));
 
@@ -232,7 +232,7 @@ class AlarmsTest {
 
     @Test
     void shouldRaiseBeforeAMessageThatArrivesAfterTheTimeAndBeforeTheNextHeartbeat() throws Exception {
-        tracker.useFile(FAST_FOR_10);
+        tracker.useRules(FAST_FOR_10);
         send(speed(60));
         tracker.passWithoutHeartbeat(ofSeconds(12));
         assertThat(send(speed(0))).containsExactly("raised 60", "cleared 0");
@@ -245,7 +245,7 @@ class AlarmsTest {
 
     @Test
     void shouldNotRaiseIfADelayedMessageShowsThatTheConditionEndedInTime() throws Exception {
-        tracker.useFile(FAST_FOR_10);
+        tracker.useRules(FAST_FOR_10);
         send(speed(60));
         tracker.passWithBacklog(ofSeconds(60));
 
@@ -263,14 +263,14 @@ class AlarmsTest {
 
     @Test
     void shouldKeepARaisedAlarmButNoTimerWhenTheConditionIsChanged() throws Exception {
-        tracker.useFile(FAST_FOR_10);
+        tracker.useRules(FAST_FOR_10);
         send(speed(60));
-        tracker.useFile(FAST_FOR_10.replace("50", "80"));
+        tracker.useRules(FAST_FOR_10.replace("50", "80"));
         assertThat(after(60)).isEmpty();
 
         send(speed(90));
         assertThat(after(10)).containsExactly("raised 90");
-        tracker.useFile(FAST_FOR_10.replace("50", "100"));
+        tracker.useRules(FAST_FOR_10.replace("50", "100"));
         assertThat(after(60)).isEmpty();
         assertThat(send(speed(90))).containsExactly("cleared 90");
     }
@@ -278,12 +278,12 @@ class AlarmsTest {
     @Test
     void shouldClearTheAlarmOfASleepingDeviceWhenItsRuleNoLongerCoversIt() throws Exception {
         for (String rules : List.of("{}", FAST.replace("fleet", "boats"), SPEEDING.replace("speeding", "fast"))) {
-            tracker.useFile(FAST);
+            tracker.useRules(FAST);
             assertThat(send(speed(60))).containsExactly("raised 60");
-            tracker.useNoFile();
+            tracker.useNoRules();
             assertThat(after(1)).isEmpty();
 
-            tracker.useFile(rules);
+            tracker.useRules(rules);
             assertThat(after(1)).containsExactly("cleared removed");
             assertThat(listed()).isEmpty();
         }
@@ -291,7 +291,7 @@ class AlarmsTest {
 
     @Test
     void shouldTestEachGeofenceWithItsOwnPropertiesAndClearOnLeaving() throws Exception {
-        tracker.useFile(SPEEDING);
+        tracker.useRules(SPEEDING);
         addSchool("school/2", AT_SCHOOL, 50);
         assertThat(send(speedAt(ELSEWHERE, 99))).isEmpty();
         after(600);
@@ -310,7 +310,7 @@ class AlarmsTest {
 
     @Test
     void shouldNotTestAMessageFromBeforeTheEntityEntered() throws Exception {
-        tracker.useFile(SPEEDING);
+        tracker.useRules(SPEEDING);
         send(tracker.fix(AT_SCHOOL, 52.5));
 
         assertThat(send(speed(99).setEventTime(tracker.now() - 1))).isEmpty();
@@ -320,7 +320,7 @@ class AlarmsTest {
 
     @Test
     void shouldClearWhenTheGeofenceMovesAwayOrIsRemoved() throws Exception {
-        tracker.useFile(SPEEDING);
+        tracker.useRules(SPEEDING);
         addSchool("school/2", AT_SCHOOL, 30);
         assertThat(send(speedAt(AT_SCHOOL, 40))).hasSize(2);
 
@@ -335,7 +335,7 @@ class AlarmsTest {
 
     @Test
     void shouldStopTheTimerOnLeaving() throws Exception {
-        tracker.useFile(SPEEDING.replace("collection: schools", "collection: schools, for: 10"));
+        tracker.useRules(SPEEDING.replace("collection: schools", "collection: schools, for: 10"));
 
         assertThat(send(speedAt(AT_SCHOOL, 40), speedAt(ELSEWHERE, 40))).isEmpty();
         assertThat(after(60)).isEmpty();
@@ -343,8 +343,8 @@ class AlarmsTest {
 
     @Test
     void shouldReadThePropertiesOfACollectionThatWasResolvedBeforeTheAlarmWasAdded() throws Exception {
-        tracker.useFile(SPEEDING.substring(0, SPEEDING.indexOf("alarms")));
-        tracker.useFile(SPEEDING);
+        tracker.useRules(SPEEDING.substring(0, SPEEDING.indexOf("alarms")));
+        tracker.useRules(SPEEDING);
 
         assertThat(send(speedAt(AT_SCHOOL, 40))).containsExactly("raised school/1 40");
     }
@@ -362,7 +362,7 @@ class AlarmsTest {
 
     @Test
     void shouldReplayFilesInAnyOrderAndOnlyOnceWithoutATimer() throws Exception {
-        tracker.useFile(FAST_FOR_10);
+        tracker.useRules(FAST_FOR_10);
         Publication.Builder[] monday = {replayed(speed(61), 0), replayed(speed(62), 10), replayed(speed(1), 20)};
         Publication.Builder[] friday = {
             replayed(speed(63), 400_000),
@@ -380,7 +380,7 @@ class AlarmsTest {
 
     @Test
     void shouldTestAReplayAtTheGeofencesOfItsOwnTrip() throws Exception {
-        tracker.useFile(SPEEDING);
+        tracker.useRules(SPEEDING);
         send(speedAt(ELSEWHERE, 0));
         Publication.Builder[] trip = {replayed(speedAt(AT_SCHOOL, 40), 0), replayed(speedAt(ELSEWHERE, 41), 9_000)};
 
@@ -390,7 +390,7 @@ class AlarmsTest {
 
     @Test
     void shouldReportAnExpressionThatFailsForEveryMessageWithoutRevealingValues() throws Exception {
-        tracker.useFile(
+        tracker.useRules(
                 """
                 alarms:
                   typo: {raise: 'payload.sped > 50'}
@@ -422,7 +422,7 @@ class AlarmsTest {
 
     @Test
     void shouldBoundTheCopiesOfAPayloadAndTheStateOfAnEntity() throws Exception {
-        tracker.useFile(SPEEDING + "silence: {vans: {after: 60}}");
+        tracker.useRules(SPEEDING + "silence: {vans: {after: 60}}");
         tracker.change(ChangeSet.upsert(IntStream.range(2, 100)
                 .mapToObj(i -> site("school/" + i, "POINT (13.4 52.5)", Map.of("limit", "30")))
                 .toList()));

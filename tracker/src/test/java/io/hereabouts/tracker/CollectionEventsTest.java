@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CollectionEventsTest {
 
-    private static final String FILE =
+    private static final String RULES =
             """
             collections:
               customers:
@@ -38,7 +38,7 @@ class CollectionEventsTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         tracker = new TrackerDriver(directory);
-        tracker.useFile(FILE);
+        tracker.useRules(RULES);
         tracker.addSite("site/12", "POINT (13.4 52.5)");
     }
 
@@ -151,7 +151,7 @@ class CollectionEventsTest {
     @Test
     void shouldReportTheExitsOfAllCollectionsBeforeTheirEnters() throws Exception {
         tracker.addSite("depot/1", "POINT (13.45 52.5)");
-        tracker.useFile(FILE + "  depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50}");
+        tracker.useRules(RULES + "  depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50}");
         drive(13.45, 52.5);
         drive(13.4, 52.5);
         drive(13.45, 52.5);
@@ -186,9 +186,9 @@ class CollectionEventsTest {
     @Test
     void shouldFollowTheDistanceOfACollectionWhileAVanSleeps() throws Exception {
         drive(13.4006, 52.5);
-        tracker.useFile(FILE.replace("50", "10"));
+        tracker.useRules(RULES.replace("50", "10"));
         assertThat(geofences()).isEmpty();
-        tracker.useFile(FILE);
+        tracker.useRules(RULES);
         assertThat(geofences()).containsExactly("site/12");
 
         assertThat(tracker.eventTopics())
@@ -212,7 +212,7 @@ class CollectionEventsTest {
     @Test
     void shouldMoveASleepingVanToARenamedCollection() throws Exception {
         drive(13.4, 52.5);
-        tracker.useFile(FILE.replace("customers", "clients"));
+        tracker.useRules(RULES.replace("customers", "clients"));
         tracker.pass(Duration.ofSeconds(1));
 
         assertThat(tracker.eventTopics())
@@ -236,7 +236,7 @@ class CollectionEventsTest {
     @Test
     void shouldOmitPointsWithoutADistance() throws Exception {
         tracker.addSite("site/area", "POLYGON ((13 52, 14 52, 14 53, 13 53, 13 52))");
-        tracker.useFile("collections: {areas: {geofences: {stages: [{categories: [site]}]}}}");
+        tracker.useRules("collections: {areas: {geofences: {stages: [{categories: [site]}]}}}");
 
         drive(13.4, 52.5);
 
@@ -261,9 +261,9 @@ class CollectionEventsTest {
     }
 
     @Test
-    void shouldExitWhenTheCollectionIsRemovedFromTheFile() throws Exception {
+    void shouldExitWhenTheCollectionIsRemovedFromTheRules() throws Exception {
         drive(13.4, 52.5);
-        tracker.useFile("collections: {}");
+        tracker.useRules("collections: {}");
         drive(13.4, 52.5);
 
         assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12", "customers/exit/site/12");
@@ -272,18 +272,18 @@ class CollectionEventsTest {
     @Test
     void shouldExitWhenTheTopicFilterNoLongerMatchesTheVehicle() throws Exception {
         drive(13.4, 52.5);
-        tracker.useFile(FILE.replace("fleet/#", "fleet/trucks/#"));
+        tracker.useRules(RULES.replace("fleet/#", "fleet/trucks/#"));
         drive(13.4, 52.5);
 
         assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12", "customers/exit/site/12");
     }
 
     @Test
-    void shouldKeepVisitsWhileTheTrackerRunsWithoutAFile() throws Exception {
+    void shouldKeepVisitsWhileTheTrackerRunsWithoutRules() throws Exception {
         drive(13.4, 52.5);
-        tracker.useNoFile();
+        tracker.useNoRules();
         drive(13.4, 52.5);
-        tracker.useFile(FILE);
+        tracker.useRules(RULES);
         drive(13.4, 52.5);
 
         assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12");
@@ -291,7 +291,7 @@ class CollectionEventsTest {
 
     @Test
     void shouldNameAPropertyThatNoGeofenceHas() throws Exception {
-        tracker.useFile(FILE.replace("[tier]", "[name, teir]"));
+        tracker.useRules(RULES.replace("[tier]", "[name, teir]"));
 
         assertThat(tracker.collections.problems())
                 .map(Object::toString)
@@ -300,7 +300,7 @@ class CollectionEventsTest {
 
     @Test
     void shouldCopyTheNamedFieldsOfTheMessageThatCausesAnEvent() throws Exception {
-        tracker.useFile(FILE + "    payload: [speed, engine.rpm, a.b, driver]");
+        tracker.useRules(RULES + "    payload: [speed, engine.rpm, a.b, driver]");
         String json = "{'speed':31,'secret':1,'engine':{'rpm':900,'oil':2},'a.b':12345678901234567890}";
         tracker.publish("van/7", tracker.fix(13.4, 52.5).setPayload(UTF_8.encode(json.replace('\'', '"'))));
         tracker.publish("van/7", tracker.fix(13.41, 52.5).setPayload(UTF_8.encode("no JSON")));
@@ -313,7 +313,7 @@ class CollectionEventsTest {
 
     @Test
     void shouldGiveEachSiteItsOwnDistanceAndNameASiteWithoutOne() throws Exception {
-        tracker.useFile(FILE.replace("50", "double(properties.radius)"));
+        tracker.useRules(RULES.replace("50", "double(properties.radius)"));
         tracker.change(ChangeSet.upsert(List.of(
                 site("site/far", "POINT (13.4 52.5)", Map.of("radius", "1000")),
                 site("site/line", "LINESTRING (13.4 52.4, 13.4 52.6)", Map.of("radius", "700")),
@@ -331,7 +331,7 @@ class CollectionEventsTest {
 
     @Test
     void shouldFollowThePropertiesOfItsMembers() throws Exception {
-        tracker.useFile(FILE.replace("[site]", "[site], filter: \"properties.tier == 'gold'\""));
+        tracker.useRules(RULES.replace("[site]", "[site], filter: \"properties.tier == 'gold'\""));
         drive(13.4, 52.5);
         tracker.change(ChangeSet.upsert(List.of(site("site/12", "POINT (13.4 52.5)", Map.of("tier", "tin")))));
         drive(13.4, 52.5);
@@ -343,7 +343,7 @@ class CollectionEventsTest {
     void shouldKeepItsLastMembersWhileItCannotBeResolved() throws Exception {
         String zone = "POLYGON ((13 52, 14 52, 14 53, 13 53, 13 52))";
         tracker.addSite("zone/1", zone);
-        tracker.useFile(FILE.replace("[site]", "[site], references: [zone/1]"));
+        tracker.useRules(RULES.replace("[site]", "[site], references: [zone/1]"));
         drive(13.4, 52.5);
 
         tracker.change(ChangeSet.delete(List.of(EntityId.of("zone/1"))));
@@ -391,7 +391,7 @@ class CollectionEventsTest {
                 .mapToObj(i -> site("site/x" + i, "POINT (1 1)", Map.of()))
                 .toList()));
         // The latest state repeats these 384 bytes for each visit.
-        tracker.useFile(FILE.replace("customers", "€".repeat(128)));
+        tracker.useRules(RULES.replace("customers", "€".repeat(128)));
 
         tracker.publish("van/7", tracker.replayed(1, 1, 1_000));
 

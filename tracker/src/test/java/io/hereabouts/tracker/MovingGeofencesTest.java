@@ -36,7 +36,7 @@ class MovingGeofencesTest {
     }
 
     private void use(String keys) throws Exception {
-        tracker.useFile(RULES.formatted(keys));
+        tracker.useRules(RULES.formatted(keys));
     }
 
     private Publication.Builder fixAt(double metres) {
@@ -82,7 +82,7 @@ class MovingGeofencesTest {
 
     @Test
     void shouldRaiseAnAlarmNearAMovingGeofenceAndClearItWhenTheGeofenceIsStale() throws Exception {
-        tracker.useFile(RULES.formatted("") + "alarms: {close: {collection: near, raise: 'true', for: 5}}");
+        tracker.useRules(RULES.formatted("") + "alarms: {close: {collection: near, raise: 'true', for: 5}}");
         parkWorkerAtTruck();
         run(5);
         assertThat(events()).containsExactly("worker/7 raised truck/1 -");
@@ -116,7 +116,7 @@ class MovingGeofencesTest {
         move("truck/1", 500);
         move("truck/2", 40);
 
-        tracker.useFile(RULES.formatted("") + "silence: {meters: {topic: 'meters/#', after: 60}}");
+        tracker.useRules(RULES.formatted("") + "silence: {meters: {topic: 'meters/#', after: 60}}");
         run(2);
         use("hysteresis: 5");
         tracker.failOver();
@@ -226,7 +226,7 @@ class MovingGeofencesTest {
         run(5);
         assertThat(events()).containsExactly("worker/7 exit truck/1 - removed");
 
-        tracker.useFile("silence: {meters: {topic: 'meters/#', after: 60}}");
+        tracker.useRules("silence: {meters: {topic: 'meters/#', after: 60}}");
         run(1);
         assertThat(events()).containsExactly("worker/7 exit truck/2 - removed");
     }

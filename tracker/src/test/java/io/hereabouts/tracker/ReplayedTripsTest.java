@@ -33,7 +33,7 @@ class ReplayedTripsTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         tracker = new TrackerDriver(directory);
-        tracker.useFile("collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50}}");
+        tracker.useRules("collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50}}");
         tracker.addSite("site/depot", "POINT (13.4 52.5)");
         tracker.addSite("site/customer", "POINT (13.44 52.5)");
     }

@@ -38,7 +38,7 @@ class SilentMembersTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         tracker = new TrackerDriver(directory);
-        tracker.useFile(RULES);
+        tracker.useRules(RULES);
         join("meter/1");
     }
 
@@ -87,7 +87,7 @@ class SilentMembersTest {
 
     @Test
     void shouldGiveEachKindOfDeviceItsOwnTimeAndWatchNoOther() throws Exception {
-        tracker.useFile(RULES + "  pumps: {topic: 'home/#', after: 60, entities: {stages: [{categories: [pump]}]}}");
+        tracker.useRules(RULES + "  pumps: {topic: 'home/#', after: 60, entities: {stages: [{categories: [pump]}]}}");
         join("pump/1");
         List.of("meter/1", "pump/1", "lamp/1").forEach(entity -> publish(entity, "home/x"));
 
@@ -141,7 +141,7 @@ class SilentMembersTest {
 
     @Test
     void shouldKeepItsMembersWhileARuleCannotBeResolvedAndSaySo() throws Exception {
-        tracker.useFile(RULES.replace(
+        tracker.useRules(RULES.replace(
                 "{categories: [meter]}", "{references: [zone/gone], categories: [meter], where: {relation: within}}"));
 
         assertThat(tracker.collections.problems())

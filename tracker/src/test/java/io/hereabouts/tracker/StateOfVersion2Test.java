@@ -23,7 +23,7 @@ class StateOfVersion2Test {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         tracker = new TrackerDriver(directory);
-        tracker.useFile("silence: {vans: {topic: 'fleet/#', after: 300}}");
+        tracker.useRules("silence: {vans: {topic: 'fleet/#', after: 300}}");
     }
 
     @AfterEach

@@ -29,7 +29,7 @@ class TimersTest {
     void start(@TempDir Path directory) throws Exception {
         tracker = new TrackerDriver(directory);
         tracker.addSite("site/12", "POINT (13.4 52.5)");
-        tracker.useFile(SILENCE);
+        tracker.useRules(SILENCE);
     }
 
     @AfterEach
@@ -104,7 +104,7 @@ class TimersTest {
 
     @Test
     void shouldFireALongTimerDespiteShortOutages() throws Exception {
-        tracker.useFile(SILENCE.replace("300", "86400"));
+        tracker.useRules(SILENCE.replace("300", "86400"));
         publishAtTheSite();
         for (int outage = 0; outage < 2; outage++) {
             tracker.pass(ofHours(10));
@@ -128,7 +128,7 @@ class TimersTest {
 
     @Test
     void shouldReportADeadDeviceUnderANewOrRenamedRule() throws Exception {
-        tracker.useFile("silence: {}");
+        tracker.useRules("silence: {}");
         publishAtTheSite();
         tracker.publish("van/replayed", history(0));
         tracker.publish("meter/1", tracker.message("meters/1", ""));
@@ -137,7 +137,7 @@ class TimersTest {
         tracker.publish("meter/1", tracker.message("fleet/status", "offline"), WillHeader.create());
 
         for (String name : List.of("vans", "renamed")) {
-            tracker.useFile(SILENCE.replace("vans", name));
+            tracker.useRules(SILENCE.replace("vans", name));
             tracker.pass(ofSeconds(1));
 
             assertThat(tracker.events()).singleElement().satisfies(event -> assertThat(
@@ -152,27 +152,27 @@ class TimersTest {
         publishAtTheSite();
         tracker.pass(ofSeconds(200));
         tracker.publish("van/7", tracker.message("other", ""));
-        tracker.useFile(SILENCE.replace("fleet/#", "#"));
+        tracker.useRules(SILENCE.replace("fleet/#", "#"));
 
         assertComesAfter(300, "vans/silent");
     }
 
     @Test
-    void shouldNotRepeatASilenceAfterTheTrackerHasRunWithoutAFile() throws Exception {
+    void shouldNotRepeatASilenceAfterTheTrackerHasRunWithoutRules() throws Exception {
         publishAtTheSite();
         assertComesAfter(300, "vans/silent");
-        tracker.useNoFile();
+        tracker.useNoRules();
         tracker.pass(ofSeconds(5));
-        tracker.useFile(SILENCE);
+        tracker.useRules(SILENCE);
 
         assertNothingComes();
     }
 
     @Test
-    void shouldNotListAPublishingEntityAsSilentWhileTheTrackerHasNoFile() throws Exception {
+    void shouldNotListAPublishingEntityAsSilentWhileTheTrackerHasNoRules() throws Exception {
         publishAtTheSite();
         assertComesAfter(300, "vans/silent");
-        tracker.useNoFile();
+        tracker.useNoRules();
         publishAtTheSite();
 
         assertThat(requireNonNull(tracker.states().get("van/7")).getSilent()).isEmpty();
@@ -180,7 +180,7 @@ class TimersTest {
 
     @Test
     void shouldNotReportDwellAtASiteThatHasMovedAway() throws Exception {
-        tracker.useFile(DWELL);
+        tracker.useRules(DWELL);
         publishAtTheSite();
         tracker.passWithBacklog(ofSeconds(700));
         tracker.addSite("site/12", "POINT (13.45 52.5)");
@@ -191,7 +191,7 @@ class TimersTest {
 
     @Test
     void shouldCountTheDwellFromTheCreationOfASiteAroundAParkedVan() throws Exception {
-        tracker.useFile(DWELL);
+        tracker.useRules(DWELL);
         tracker.publish("van/7", tracker.fix(14, 52.5));
         tracker.pass(ofHours(1));
         tracker.addSite("site/13", "POINT (14 52.5)");
@@ -204,7 +204,7 @@ class TimersTest {
 
     @Test
     void shouldReportDwellForASleepingVanAroundWhichASiteIsCreated() throws Exception {
-        tracker.useFile(DWELL);
+        tracker.useRules(DWELL);
         tracker.publish("van/7", tracker.fix(14, 52.5));
         tracker.pass(ofHours(1));
         tracker.addSite("site/13", "POINT (14 52.5)");
@@ -235,17 +235,17 @@ class TimersTest {
     void shouldApplyAChangedRuleToRunningTimers() throws Exception {
         publishAtTheSite();
         tracker.pass(ofSeconds(10));
-        tracker.useFile(SILENCE.replace("300", "60"));
+        tracker.useRules(SILENCE.replace("300", "60"));
         assertComesAfter(50, "vans/silent");
 
-        tracker.useFile("silence: {}");
+        tracker.useRules("silence: {}");
         assertThat(requireNonNull(tracker.states().get("van/7")).getSilent()).isEmpty();
     }
 
     @Test
     void shouldStopTheTimerOfAnEntityThatTheRuleNoLongerMatches() throws Exception {
         publishAtTheSite();
-        tracker.useFile(SILENCE.replace("fleet/#", "fleet/trucks/#"));
+        tracker.useRules(SILENCE.replace("fleet/#", "fleet/trucks/#"));
 
         assertNothingComes();
     }
@@ -261,7 +261,7 @@ class TimersTest {
 
     @Test
     void shouldReportDwellForADeviceThatRepeatsItsLastFix() throws Exception {
-        tracker.useFile(DWELL);
+        tracker.useRules(DWELL);
         Publication.Builder parked = tracker.fix(13.4, 52.5);
         tracker.publish("van/7", parked);
         tracker.pass(ofSeconds(400));
@@ -272,7 +272,7 @@ class TimersTest {
 
     @Test
     void shouldNotTakeTheSettingOfAClockForADwell() throws Exception {
-        tracker.useFile(DWELL);
+        tracker.useRules(DWELL);
         tracker.publish("van/7", tracker.fix(0, 0).setLocation(new LonLat(13.4, 52.5, 0f, true, 5_000L)));
         publishAtTheSite();
 
@@ -281,7 +281,7 @@ class TimersTest {
 
     @Test
     void shouldStartTheDwellTimerAtTheEnterOfADeviceWhoseClockIsStuck() throws Exception {
-        tracker.useFile(DWELL);
+        tracker.useRules(DWELL);
         long stuck = tracker.now();
         tracker.publish("van/7", tracker.fix(14, 52.5));
         tracker.pass(ofSeconds(700));
@@ -305,7 +305,7 @@ class TimersTest {
 
     @Test
     void shouldReportDwellOnceForADeviceThatSleeps() throws Exception {
-        tracker.useFile(DWELL);
+        tracker.useRules(DWELL);
         publishAtTheSite();
         tracker.pass(ofSeconds(100));
         publishAtTheSite();
@@ -317,7 +317,7 @@ class TimersTest {
 
     @Test
     void shouldReportTheDwellOfADeviceThatSleptDuringABacklog() throws Exception {
-        tracker.useFile(DWELL.replace("detect: dwell", "detect: [dwell, exit]"));
+        tracker.useRules(DWELL.replace("detect: dwell", "detect: [dwell, exit]"));
         publishAtTheSite();
         tracker.passWithBacklog(ofSeconds(700));
         tracker.publish("van/7", tracker.fix(14, 52.5));
@@ -329,7 +329,7 @@ class TimersTest {
 
     @Test
     void shouldDelayADwellByAnOutageButKeepItsTime() throws Exception {
-        tracker.useFile(DWELL);
+        tracker.useRules(DWELL);
         publishAtTheSite();
         tracker.passWithoutEdges(ofSeconds(1_000));
         tracker.pass(ofSeconds(599));
@@ -341,7 +341,7 @@ class TimersTest {
 
     @Test
     void shouldReportDwellInAReplayOnlyByItsFixes() throws Exception {
-        tracker.useFile(DWELL);
+        tracker.useRules(DWELL);
         tracker.publish("van/7", history(0));
         assertNothingComes();
 

@@ -72,14 +72,14 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     private final Map<String, EntityState> states = new HashMap<>();
     private final Map<String, byte[]> encodedStates = new HashMap<>();
     private TopologyTestDriver driver;
-    private RuleSet file = RuleSet.NONE;
+    private RuleSet document = RuleSet.NONE;
     private long now = START.toEpochMilli();
     private Uptime latest = Uptime.NONE.plus(0, now);
     private long processedUntil = now;
 
     TrackerDriver(Path directory) throws Exception {
         this.directory = directory;
-        collections.update(file, Duration.ZERO);
+        collections.update(document, Duration.ZERO);
         this.driver = open(Map.of());
     }
 
@@ -163,14 +163,14 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
         collections.rules().moving().onReadToEnd(now);
     }
 
-    void useFile(String yaml) throws Exception {
-        file = RuleSet.parse(yaml, DescriptorLimits.DEFAULT);
-        collections.update(file, Duration.ZERO);
+    void useRules(String yaml) throws Exception {
+        document = RuleSet.parse(yaml, DescriptorLimits.DEFAULT);
+        collections.update(document, Duration.ZERO);
     }
 
-    void useNoFile() throws Exception {
-        file = RuleSet.NONE;
-        collections.update(file, Duration.ZERO);
+    void useNoRules() throws Exception {
+        document = RuleSet.NONE;
+        collections.update(document, Duration.ZERO);
     }
 
     static PhysicalEntity site(String id, String wkt, Map<String, String> properties) {
@@ -183,7 +183,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
 
     void change(ChangeSet changes) throws Exception {
         world.apply(changes);
-        collections.update(file, Duration.ZERO);
+        collections.update(document, Duration.ZERO);
     }
 
     void addSite(String id, String wkt) throws Exception {

@@ -313,7 +313,7 @@ class TrackerSimulationTest {
         yaml.append("}\nsilence:\n  %s: {topic: 'fleet/#', after: %d}\n".formatted(silenceRule, silenceSeconds))
                 .append("  meters: {after: %d, entities: {stages: [{categories: [meter]}]}}\n".formatted(METER_SECONDS))
                 .append(ExpectedAlarms.rules(alarmsVersion, collections.containsKey("a")));
-        tracker.useFile(yaml.toString());
+        tracker.useRules(yaml.toString());
     }
 
     private void checkEvents() throws Exception {

@@ -147,11 +147,11 @@ final class PublicationReader {
      * unless the client has a grant to publish to the topic name.
      */
     private PublishRule.@Nullable Match matchRule(Client client, ApplicationMessage message) {
-        DeviceRules file = devices.current();
-        if (file.publish().isEmpty() || !hasGrantOn(client, message.topic())) {
+        DeviceRules rules = devices.current();
+        if (rules.publish().isEmpty() || !hasGrantOn(client, message.topic())) {
             return null;
         }
-        return file.match(new DeviceMessage(
+        return rules.match(new DeviceMessage(
                 message.topic(), message.payload().asReadOnlyBuffer(), client.id(), client.user(), clock.millis()));
     }
 

@@ -26,9 +26,9 @@ public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named)
      * @param subscribed begins with {@link TopicName#NAMED}
      * @throws IllegalArgumentException if the name or event is unknown, or no valid topic filter follows
      */
-    public static NamedFilter parse(TopicFilter subscribed, DeviceRules file) {
+    public static NamedFilter parse(TopicFilter subscribed, DeviceRules rules) {
         String[] levels = subscribed.value().substring(TopicName.NAMED.length()).split("/", 2);
-        ConstraintParser.Valid valid = file.subscriptions().get(levels[0]);
+        ConstraintParser.Valid valid = rules.subscriptions().get(levels[0]);
         if (valid == null) {
             throw new IllegalArgumentException("the rules have no subscription named '" + levels[0] + "'");
         }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param epoch a number that increases with each change that can affect stored entities: new rules, or a change of
  *     a collection's geofences or a silence rule's members
  */
-record Rules(
-        RuleSet file,
+record ResolvedRules(
+        RuleSet document,
         Map<String, GeofenceCollection> collections,
         MovingEntities moving,
         Map<String, Set<String>> members,
@@ -36,7 +36,7 @@ record Rules(
 
     @Nullable
     CollectionRule collectionRule(String name) {
-        for (CollectionRule rule : file.collections()) {
+        for (CollectionRule rule : document.collections()) {
             if (rule.name().equals(name)) {
                 return rule;
             }
@@ -70,18 +70,18 @@ record Rules(
      * Returns whether any rules are stored. Without them, the tracker keeps the stored visits and timers, because an
      * upgrade or a lost Kafka topic must not cause an event for every parked vehicle.
      */
-    boolean hasFile() {
-        return !file.equals(RuleSet.NONE);
+    boolean areStored() {
+        return !document.equals(RuleSet.NONE);
     }
 
     /** Returns whether a collection was removed from the rules, so that the visits to its geofences must end. */
     boolean hasRemoved(String collection) {
-        return hasFile() && !definesCollection(collection);
+        return areStored() && !definesCollection(collection);
     }
 
     @Nullable
     SilenceRule silenceRule(String name) {
-        for (SilenceRule rule : file.silenceRules()) {
+        for (SilenceRule rule : document.silenceRules()) {
             if (rule.name().equals(name)) {
                 return rule;
             }
