@@ -22,6 +22,7 @@ import io.hereabouts.rules.store.RulesStatus;
 import io.hereabouts.rules.store.RulesStatus.Follower;
 import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.rules.store.RulesVersion;
+import io.hereabouts.rules.webhook.WebhookStatus;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.kafka.RuleProblem;
@@ -61,7 +62,12 @@ public final class RulesApi implements AutoCloseable {
         }
     }
 
-    private record Status(long version, @Nullable String file, List<Follower> processes, List<RuleProblem> problems) {}
+    private record Status(
+            long version,
+            @Nullable String file,
+            List<Follower> processes,
+            List<RuleProblem> problems,
+            List<WebhookStatus> webhooks) {}
 
     /**
      * @param replaced the version that was the newest before; null if there was none
@@ -111,6 +117,7 @@ public final class RulesApi implements AutoCloseable {
         routes.add(PUT, "/api/rules", ADMINISTER, listingProblems(this::putAll));
         routes.add(PUT, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(this::putOne));
         routes.add(DELETE, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(this::deleteOne));
+        new WebhookTestApi(config, store, monitor).addTo(routes);
     }
 
     private static Routes.Endpoint listingProblems(Routes.Endpoint endpoint) {
@@ -150,10 +157,14 @@ public final class RulesApi implements AutoCloseable {
     }
 
     private Status status() throws InterruptedException {
-        long version = store.newest().number();
+        RulesVersion newest = store.newest();
         RulesStatus status = monitor.status();
         return new Status(
-                version, config.rulesFile().map(Path::toString).orElse(null), status.processes(), status.problems());
+                newest.number(),
+                config.rulesFile().map(Path::toString).orElse(null),
+                status.processes(),
+                status.problems(),
+                monitor.webhooks(newest));
     }
 
     private Applied putAll(Request request) throws Exception {

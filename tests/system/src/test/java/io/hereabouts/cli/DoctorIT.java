@@ -336,6 +336,18 @@ class DoctorIT {
 
     @Test
     @Order(7)
+    void shouldWarnOfAWebhookThatNoTrackerSendsFor() throws Exception {
+        applyRules("webhook.yaml");
+        try {
+            assertThat(run("doctor", "-p", "1").out())
+                    .containsPattern("WARNING +webhook +dispatch: no tracker sends for it, backlog of 0");
+        } finally {
+            applyRules("devices.yaml");
+        }
+    }
+
+    @Test
+    @Order(7)
     void shouldSayThatTheEdgeIsDown() throws Exception {
         edge.close();
 

@@ -22,6 +22,7 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.WebhookReceiver;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -70,6 +71,9 @@ class TrackerIT {
               low-fuel: {topic: 'fleet/7', collection: depots, raise: 'payload.fuel < 50', for: 2}
               typo: {topic: 'fleet/7', raise: 'payload.feul < 50'}
             %2$s
+            webhooks:
+              chat: {events: 'depots/enter/#', url-file: chat, body: {text: '{{event}} of {{entity}}'}}
+              unsigned: {events: 'vans/+', url-file: chat, secret-file: missing}
             """
                     .formatted(
                             "detect: 'enter,exit,inside,dwell,cross', dwell: 150, hysteresis: 30", BerlinAlarms.RULES);
@@ -95,6 +99,7 @@ class TrackerIT {
     private final List<PhysicalEntity> sites = new ArrayList<>();
     private final TrackerEvents vanEvents = new TrackerEvents();
     private Cluster cluster;
+    private WebhookReceiver receiver;
     private Path file;
     private MeterRegistry metrics;
     private EmbeddedStack stack;
@@ -112,6 +117,8 @@ class TrackerIT {
                     "POLYGON ((%1$s %2$s, %3$s %2$s, %1$s %4$s, %1$s %2$s))"
                             .formatted(lon, lat, lon + 0.004, lat - 0.003)));
         }
+        receiver = new WebhookReceiver(0);
+        Files.writeString(directory.resolve("chat"), receiver.url("/SECRET"));
         file = Files.writeString(directory.resolve("rules.yaml"), FILE);
         Path security = Files.writeString(directory.resolve("security.yaml"), SECURITY);
         cluster = new Cluster(directory, 2);
@@ -119,6 +126,7 @@ class TrackerIT {
                 "security.reload=100ms",
                 "security.file=" + security,
                 "tracker.max-entities=" + MAX_ENTITIES,
+                "webhooks.secrets-directory=" + directory,
                 "rules.file=" + file);
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         OpsEndpoint endpoint = cluster.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
@@ -145,6 +153,7 @@ class TrackerIT {
     @AfterAll
     void stop() {
         cluster.close();
+        receiver.close();
     }
 
     private static PhysicalEntity entity(String id, String wkt) {
@@ -313,6 +322,25 @@ class TrackerIT {
             assertThat(edges.await(() -> !edges.registry().uptime().isEmpty(), Duration.ofSeconds(30)))
                     .isTrue();
         }
+    }
+
+    @Test
+    @Order(4)
+    void shouldShowAndTestItsWebhooksInTheConsole() throws Exception {
+        await().untilAsserted(() -> {
+            JsonNode webhooks = api.expect(200, "GET", "rules/status", "").path("webhooks");
+            assertThat(webhooks.findValuesAsText("state")).containsExactly("ok", "failing");
+            assertThat(webhooks.at("/0/lastDelivery").isTextual()).isTrue();
+            assertThat(webhooks.at("/1/lastError").asText()).startsWith("secret-file missing does not exist");
+        });
+
+        assertThat(api.expect(200, "POST", "rules/webhooks/chat/test", ""))
+                .hasToString("{\"delivered\":true,\"status\":204,\"detail\":\"HTTP 204 No Content\"}");
+
+        assertThat(receiver.posts())
+                .map(WebhookReceiver.Post::body)
+                .containsOnly("{\"text\":\"enter of van/7\"}", "{\"text\":\"test of test/entity\"}");
+        api.expect(404, "POST", "rules/webhooks/unknown/test", "");
     }
 
     @Test
