@@ -3,6 +3,7 @@ package io.hereabouts.tracker;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.rules.store.RulesInUse;
+import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.runtime.ops.DaemonThreads;
@@ -61,6 +62,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     private volatile long version;
 
     private volatile @Nullable String death;
+    private volatile List<RuleProblem> idleWebhooks = List.of();
 
     /** The last result of {@link EntityQuota#refusal}. */
     private volatile Optional<String> full = Optional.empty();
@@ -86,8 +88,8 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             started.close();
             throw e;
         }
-        stored.onChange(this::updateWebhooks);
-        updateWebhooks();
+        stored.onChange(this::applyWebhooks);
+        applyWebhooks();
         repeat("hereabouts-tracker-collections", this::updateCollections);
         repeat("hereabouts-tracker-supervisor", () -> {
             // A backlog that is processed before the collections are resolved would lose its events.
@@ -126,6 +128,12 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         return !rules.equals(stored.current().rules());
     }
 
+    private synchronized void applyWebhooks() {
+        updateWebhooks();
+        idleWebhooks = IdleWebhooks.in(stored.current().rules());
+        idleWebhooks.forEach(problem -> LOG.warn("The rule {}", problem));
+    }
+
     /** Is synchronized so that no thread applies older rules after another thread has applied newer ones. */
     private synchronized void updateWebhooks() {
         try {
@@ -145,7 +153,9 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     }
 
     private TrackerStatus status() {
-        return new TrackerStatus(process, version, stored.current().refusal(), full, collections.problems());
+        List<RuleProblem> problems = Stream.concat(collections.problems().stream(), idleWebhooks.stream())
+                .toList();
+        return new TrackerStatus(process, version, stored.current().refusal(), full, problems);
     }
 
     /** Repeats a step on a thread of its own until the tracker is closed. */

@@ -73,7 +73,7 @@ class TrackerIT {
             %2$s
             webhooks:
               chat: {events: 'depots/enter/#', url-file: chat, body: {text: '{{event}} of {{entity}}'}}
-              unsigned: {events: 'vans/+', url-file: chat, secret-file: missing}
+              unsigned: {events: 'vans/slient', url-file: chat, secret-file: missing}
             """
                     .formatted(
                             "detect: 'enter,exit,inside,dwell,cross', dwell: 150, hysteresis: 30", BerlinAlarms.RULES);
@@ -328,7 +328,9 @@ class TrackerIT {
     @Order(4)
     void shouldShowAndTestItsWebhooksInTheConsole() throws Exception {
         await().untilAsserted(() -> {
-            JsonNode webhooks = api.expect(200, "GET", "rules/status", "").path("webhooks");
+            JsonNode status = api.expect(200, "GET", "rules/status", "");
+            assertThat(status.path("problems").toString()).contains("\"unsigned\",\"text\":\"selects no event");
+            JsonNode webhooks = status.path("webhooks");
             assertThat(webhooks.findValuesAsText("state")).containsExactly("ok", "failing");
             assertThat(webhooks.at("/0/lastDelivery").isTextual()).isTrue();
             assertThat(webhooks.at("/1/lastError").asText()).startsWith("secret-file missing does not exist");
