@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class Webhooks implements HealthCheck, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Webhooks.class);
-    private static final int DELETE_TIMEOUT_MILLIS = 5_000;
+    private static final int DELETE_TIMEOUT_MILLIS = 20_000;
 
     private record Running(WebhookConsumer consumer, TopicFollower follower, WebhookMonitor monitor) {}
 

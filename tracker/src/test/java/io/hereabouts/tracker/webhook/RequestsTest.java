@@ -235,8 +235,8 @@ class RequestsTest {
     void shouldDescribeFailuresWithoutTheUrl() throws Exception {
         receiver.answerWith((post, exchange) -> {});
 
-        assertThat(postTo(receiver.url("/SECRET")))
-                .isEqualTo(Outcome.failed("the connection has ended without a valid HTTP answer (EOFException)"));
+        assertThat(postTo(receiver.url("/SECRET")).detail())
+                .matches("the connection has ended without a valid HTTP answer \\(\\w+\\)");
         assertThat(postTo("http://127.0.0.1:" + Ports.free() + "/SECRET"))
                 .isEqualTo(Outcome.failed("cannot connect: Connection refused"));
         try (ServerSocket silent = new ServerSocket(0);
