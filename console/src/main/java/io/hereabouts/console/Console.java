@@ -29,10 +29,8 @@ import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.world.PositionSource;
-import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.WorldModel;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -51,12 +49,9 @@ public final class Console implements AutoCloseable, HealthCheck {
 
     private static final int MAX_MQTT_CLIENTS = 32;
 
-    private static final Duration POSITIONS_TIMEOUT = Duration.ofSeconds(5);
-
     private final Started started = new Started();
     private final ConsoleConfig config;
     private final LatestState state;
-    private final Positions positions;
     private final HttpServer server;
 
     private Console(ConsoleConfig config, WorldModel world, WorldChanges changes, MeterRegistry metrics)
@@ -68,9 +63,7 @@ public final class Console implements AutoCloseable, HealthCheck {
             Gauge.builder("hereabouts.console.clients", live::inUse).register(metrics);
             this.state = started.add(LatestState.follow(config.kafka(), config.topics(), world, metrics));
             RecentEvents events = started.add(RecentEvents.follow(config.kafka(), config.topics()));
-            this.positions = started.add(Positions.following(
-                    config.kafka(), config.topics(), "hereabouts-console-positions", config.positionMaxAge(), metrics));
-            PositionSource recent = new RecentPositions(positions, POSITIONS_TIMEOUT);
+            PositionSource positions = entity -> state.position(entity, config.positionMaxAge());
             this.server = JavalinServer.start(config.host(), config.port(), metrics, javalin -> {
                 javalin.before(new SameOrigin(config));
                 logins.addTo(javalin);
@@ -85,17 +78,17 @@ public final class Console implements AutoCloseable, HealthCheck {
                 config.backgroundTiles().ifPresent(template -> new BackgroundApi(template).addTo(routes));
                 new ResolveApi(
                                 world,
-                                recent,
+                                positions,
                                 indexed,
                                 config.descriptors(),
                                 config.topics().partitions())
                         .addTo(routes);
                 new LiveApi(config, live, logins, indexed).addTo(routes);
-                new StateApi(state, world, recent, config.descriptors()).addTo(routes);
+                new StateApi(state, world, positions, config.descriptors()).addTo(routes);
                 new OgcApi(config.url(), indexed, state).addTo(routes);
                 new OverviewApi(state, events, world).addTo(routes);
 
-                started.add(new OperationsApi(config, world, recent)).addTo(routes);
+                started.add(new OperationsApi(config, world, positions)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);
 
                 started.add(new RulesApi(config, world)).addTo(routes);
@@ -134,9 +127,7 @@ public final class Console implements AutoCloseable, HealthCheck {
 
     @Override
     public Optional<String> dead() {
-        return server.hasFailed()
-                ? Optional.of("the HTTP server has failed")
-                : state.dead().or(positions::dead);
+        return server.hasFailed() ? Optional.of("the HTTP server has failed") : state.dead();
     }
 
     /**

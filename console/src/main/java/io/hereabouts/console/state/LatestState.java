@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
@@ -163,6 +164,22 @@ public final class LatestState implements EntityStates, AutoCloseable {
         } catch (TooComplexException e) {
             throw new HttpStatusException(422, String.valueOf(e.getMessage()));
         }
+    }
+
+    /**
+     * Returns the last live fix of an entity; empty if it has none, or if the fix is older than {@code maxAge}.
+     *
+     * @throws UnresolvableException with the reason {@code UNAVAILABLE} if the state is not loaded in five seconds
+     */
+    public Optional<Location> position(EntityId id, Duration maxAge) throws UnresolvableException {
+        try {
+            if (follower.awaitLoaded(LOAD_TIMEOUT)) {
+                return table.position(id, Instant.now().minus(maxAge));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        throw UnresolvableException.positionsUnavailable();
     }
 
     /** Returns whether an entity has no state, for example after it was forgotten. False until the state is loaded. */

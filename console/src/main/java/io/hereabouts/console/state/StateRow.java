@@ -6,6 +6,7 @@ import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StatePayload;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.CoordinateXY;
@@ -48,6 +49,7 @@ final class StateRow {
 
     private final double lat;
     private final float accuracy;
+    private final boolean isReplayed;
     private final long eventTime;
     private final List<Presence> geofences;
     private final List<String> silent;
@@ -71,6 +73,7 @@ final class StateRow {
         this.lon = fix == null ? Double.NaN : fix.getLon();
         this.lat = fix == null ? Double.NaN : fix.getLat();
         this.accuracy = fix == null ? 0 : fix.getAccuracy();
+        this.isReplayed = state.getReplayed();
         this.eventTime = fix == null ? timeOfNewestPayload(state) : fix.getTime();
         // Many entities are in the same geofences, so they share the names.
         this.geofences = List.copyOf(state.getGeofences().stream()
@@ -93,6 +96,7 @@ final class StateRow {
         this.lon = state.lon;
         this.lat = state.lat;
         this.accuracy = state.accuracy;
+        this.isReplayed = state.isReplayed;
         this.eventTime = state.eventTime;
         this.geofences = state.geofences;
         this.silent = state.silent;
@@ -127,6 +131,10 @@ final class StateRow {
 
     boolean hasFix() {
         return !Double.isNaN(lon);
+    }
+
+    Optional<Location> liveFix() {
+        return hasFix() && !isReplayed ? Optional.of(new Location(lon, lat)) : Optional.empty();
     }
 
     float accuracy() {

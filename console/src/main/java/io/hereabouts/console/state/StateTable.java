@@ -8,6 +8,7 @@ import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -17,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.Spliterator;
@@ -208,6 +210,13 @@ public final class StateTable implements EntityStates, StateFollower.Table {
         Iterator<StateRow> rows = byId.tailMap(id, true).values().iterator();
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false)
                 .map(row -> new Page.Match(row, OptionalDouble.empty()));
+    }
+
+    /** Returns the last fix of an entity, unless that fix is replayed or dated before {@code oldest}. */
+    Optional<Location> position(EntityId id, Instant oldest) {
+        return Optional.ofNullable(byId.get(id.value()))
+                .filter(row -> row.eventTime() >= oldest.toEpochMilli())
+                .flatMap(StateRow::liveFix);
     }
 
     /** Returns a read-only view of the rows by entity id. The view reflects later changes. */

@@ -369,6 +369,21 @@ class StateQueryTest {
         assertThat(warnings("filter", "payload.speed < 30")).isEmpty();
     }
 
+    @Test
+    void shouldTakeOnlyARecentLiveFixAsThePositionOfAnEntity() throws Exception {
+        long now = NOW.toEpochMilli();
+        write("live", state(now, now));
+        write("old", state(now, now - 1));
+        write(
+                "replayed",
+                EntityState.newBuilder(state(now, now)).setReplayed(true).build());
+        write("without-fix", state(now, null));
+
+        assertThat(table.position(EntityId.of("live"), NOW)).contains(new Location(1, 2));
+        assertThat(List.of("old", "replayed", "without-fix", "unknown"))
+                .allMatch(id -> table.position(EntityId.of(id), NOW).isEmpty());
+    }
+
     private List<String> warnings(String parameter, String value) throws Exception {
         QueryParser parser = new QueryParser(Map.of(parameter, value), READER, world, positions);
         StateQuery query = parser.parse(null, NOW);

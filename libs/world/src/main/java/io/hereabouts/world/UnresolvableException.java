@@ -55,7 +55,7 @@ public final class UnresolvableException extends Exception {
                 Reason.NO_GEOMETRY, "$.stages[" + stage + "]." + key, "entity '" + id + "' has no geometry" + advice);
     }
 
-    static UnresolvableException positionsUnavailable() {
+    public static UnresolvableException positionsUnavailable() {
         return new UnresolvableException(
                 Reason.UNAVAILABLE, "$", "the positions have not been read from the Kafka topic state yet; try again");
     }

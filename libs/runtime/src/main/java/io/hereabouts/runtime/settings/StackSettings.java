@@ -470,7 +470,7 @@ public interface StackSettings {
         int threads();
     }
 
-    /** The settings for the last positions of moving entities, which edges, resolvers and trackers use. */
+    /** The settings for the last positions of moving entities, which resolvers, trackers and consoles use. */
     interface Positions {
         /** The time for which an entity is where its last fix says, counted from the fix's own time. */
         @WithDefault("5m")
