@@ -3,7 +3,6 @@ package io.hereabouts.cli.admin;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
-import io.hereabouts.cli.common.LazyPositions;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
@@ -21,6 +20,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import java.time.Clock;
@@ -106,7 +106,7 @@ public final class ExplainCommand implements Callable<Integer> {
         Explanation.Stack stack = new Explanation.Stack(
                 wiring.kafka(), wiring.topics(), settings.router().edgeTimeout());
         try (LazyWorld world = new LazyWorld(settings, wiring);
-                LazyPositions positions = new LazyPositions(wiring)) {
+                RecentPositions positions = wiring.positions()) {
             // The answer hides nothing, because a user who can read the Kafka topics can already see all data. The
             // edges still check the user's permissions.
             Answer answer = new Explainer(

@@ -14,10 +14,13 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Problems;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.TrackerConfig;
+import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.postgis.PostgisConnection;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 
@@ -38,6 +41,16 @@ public record Wiring(
 
     /** A placeholder id, with which the edge's settings are validated before the real id has been read or generated. */
     private static final EdgeId UNNAMED = EdgeId.of("unnamed");
+
+    private static final Duration POSITIONS_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Returns the positions of moving entities for one command, which must close them. */
+    public RecentPositions positions() {
+        return new RecentPositions(
+                Positions.following(
+                        kafka, topics, "hereabouts-positions", resolver.positionMaxAge(), new SimpleMeterRegistry()),
+                POSITIONS_TIMEOUT);
+    }
 
     /**
      * Builds the configurations for the Kafka that the settings name, or else for the embedded Kafka on this machine.

@@ -3,7 +3,6 @@ package io.hereabouts.cli.world;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
-import io.hereabouts.cli.common.LazyPositions;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.launcher.Wiring;
@@ -17,6 +16,7 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.world.CategoryWarning;
+import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.StageFilterHint;
 import io.hereabouts.world.UnknownReferences;
@@ -74,7 +74,7 @@ public final class ResolveCommand implements Callable<Integer> {
         NeighborhoodDescriptor descriptor = descriptor(settings);
         Wiring wiring = Wiring.of(settings);
         try (WorldSource world = Connections.world(settings, wiring);
-                LazyPositions positions = new LazyPositions(wiring)) {
+                RecentPositions positions = wiring.positions()) {
             Resolution resolution = world.world().resolve(descriptor, UnknownReferences.REFUSE, positions);
             print(descriptor, resolution, world.world());
             resolution

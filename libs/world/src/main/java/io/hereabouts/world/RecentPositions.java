@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The positions from the Kafka topic {@code state}, as a source for resolutions. The topic is read only from the first
  * question on, so a process pays nothing until somebody follows a moving entity. Thread-safe.
  */
-public final class RecentPositions implements PositionSource {
+public final class RecentPositions implements PositionSource, AutoCloseable {
 
     private final Positions positions;
     private final Duration loadTimeout;
@@ -45,6 +45,12 @@ public final class RecentPositions implements PositionSource {
     /** Returns the recent position of an entity without waiting; empty while the Kafka topic has not been read. */
     public Optional<Location> ifLoaded(EntityId entity) {
         return Optional.ofNullable(positions.of(entity.value())).map(Position::location);
+    }
+
+    /** Closes the {@link Positions}. */
+    @Override
+    public void close() {
+        positions.close();
     }
 
     private synchronized Loading loading() {

@@ -28,27 +28,30 @@ public final class Positions implements HealthCheck, AutoCloseable {
 
     private final Duration maxAge;
     private final Clock clock;
-    private final @Nullable StateFollower follower;
+    private final @Nullable Function<Positions, StateFollower> followerOf;
     private final Map<String, Position> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
     /** Guarded by this object's monitor. */
     private boolean mayStart = true;
 
+    private volatile @Nullable StateFollower follower;
+
     /** Creates a table without Kafka, which has only the positions that are passed to {@link #put}. */
     public Positions(Duration maxAge, Clock clock) {
-        this(maxAge, clock, positions -> null);
+        this(maxAge, clock, null);
         loaded.complete(null);
     }
 
-    private Positions(Duration maxAge, Clock clock, Function<Positions, @Nullable StateFollower> followerOf) {
+    private Positions(Duration maxAge, Clock clock, @Nullable Function<Positions, StateFollower> followerOf) {
         this.maxAge = maxAge;
         this.clock = clock;
-        this.follower = followerOf.apply(this);
+        this.followerOf = followerOf;
     }
 
     /**
-     * Creates a table that follows the Kafka topic {@code state} from the first call of {@link #load}.
+     * Creates a table that follows the Kafka topic {@code state} from the first call of {@link #load}. No Kafka client
+     * is created before that, so a command that needs no position works without Kafka.
      *
      * @param maxAge the setting {@code positions.max-age}
      */
@@ -69,7 +72,8 @@ public final class Positions implements HealthCheck, AutoCloseable {
      *     while Kafka is down.
      */
     public synchronized CompletableFuture<Void> load() {
-        if (mayStart && follower != null) {
+        if (mayStart && followerOf != null) {
+            follower = followerOf.apply(this);
             mayStart = false;
             follower.start();
         }
