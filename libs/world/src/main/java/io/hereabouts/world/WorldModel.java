@@ -64,7 +64,7 @@ public interface WorldModel extends AutoCloseable {
     /** Returns the newest version, which is 0 if the world model has never been changed. */
     long version() throws WorldUnavailableException;
 
-    /** Returns the given ids that do not exist in the newest version. All ids are looked up in a single query. */
+    /** Finds the given ids that do not exist in the newest version, or have no geometry, in a single query. */
     MissingEntities missing(Set<EntityId> ids) throws WorldUnavailableException;
 
     /**

@@ -78,16 +78,20 @@ public abstract class WorldModelContract extends WorldFixture {
         EntityId here = EntityId.of("here");
         EntityId deleted = EntityId.of("Straße/π 🚲, 'gone'");
         EntityId never = EntityId.of("never");
-        assertThat(world.missing(Set.of(never))).isEqualTo(new MissingEntities(0, Set.of(never)));
+        assertThat(world.missing(Set.of(never))).isEqualTo(new MissingEntities(0, Set.of(never), Set.of()));
         world.apply(ChangeSet.upsert(
                 List.of(entity("here", "k", "POINT (0 0)"), entity(deleted.value(), "k", "POINT (0 0)"))));
-        assertThat(world.missing(Set.of(here, deleted, never))).isEqualTo(new MissingEntities(1, Set.of(never)));
+        assertThat(world.missing(Set.of(here, deleted, never)))
+                .isEqualTo(new MissingEntities(1, Set.of(never), Set.of()));
         world.apply(ChangeSet.delete(List.of(deleted)));
 
         assertThat(world.missing(Set.of(here, deleted, never)))
-                .isEqualTo(new MissingEntities(2, Set.of(deleted, never)));
-        assertThat(world.missing(Set.of(here))).isEqualTo(new MissingEntities(2, Set.of()));
-        assertThat(world.missing(Set.of())).isEqualTo(new MissingEntities(2, Set.of()));
+                .isEqualTo(new MissingEntities(2, Set.of(deleted, never), Set.of()));
+        assertThat(world.missing(Set.of(here))).isEqualTo(new MissingEntities(2, Set.of(), Set.of()));
+        assertThat(world.missing(Set.of())).isEqualTo(new MissingEntities(2, Set.of(), Set.of()));
+
+        world.apply(ChangeSet.upsert(List.of(entity("here", "k", "GEOMETRYCOLLECTION EMPTY"))));
+        assertThat(world.missing(Set.of(here, never))).isEqualTo(new MissingEntities(3, Set.of(never), Set.of(here)));
     }
 
     /**

@@ -185,7 +185,7 @@ final class FilterRegistry {
      */
     Decision checked(MissingEntities missing) {
         DecisionBuilder builder = builder();
-        restored.check(missing);
+        restored.check(missing, refreshes);
         restored.notifyEdges(appliedVersion, builder);
         return builder.decision();
     }

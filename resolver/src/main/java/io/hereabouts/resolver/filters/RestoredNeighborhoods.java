@@ -83,8 +83,12 @@ final class RestoredNeighborhoods {
         return references;
     }
 
-    /** Records in each restored neighborhood which of its references are missing from the world model. */
-    void check(MissingEntities missing) {
+    /**
+     * Records in each restored neighborhood which of its references are missing from the world model. A neighborhood
+     * with a reference without geometry is queued to be resolved again, because only a resolution produces the warning
+     * that makes edges follow the reference's position.
+     */
+    void check(MissingEntities missing, RefreshQueue refreshes) {
         for (Neighborhood n : neighborhoods.all()) {
             if (n.unchecked && n.isHeld()) {
                 n.unchecked = false;
@@ -92,6 +96,11 @@ final class RestoredNeighborhoods {
                         .filter(missing.ids()::contains)
                         .sorted()
                         .toList();
+                if (n.state == State.ACTIVE
+                        && footprint(n).named().stream().anyMatch(missing.withoutGeometry()::contains)) {
+                    n.state = State.STALE;
+                    refreshes.add(n.id);
+                }
             }
         }
         notifyFrom = missing.worldVersion();

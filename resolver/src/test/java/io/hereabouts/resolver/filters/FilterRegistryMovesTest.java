@@ -179,21 +179,45 @@ class FilterRegistryMovesTest {
     @Test
     void shouldFollowAgainAfterATakeover() throws Exception {
         positions.put("bus/7", AT_GATE);
-        Request request = join(FOLLOWING).request();
+
+        takeOver(join(FOLLOWING).request(), FOLLOWING);
+        positions.put("bus/7", AWAY);
+        pass(1_100);
+
+        assertThat(statuses).last().extracting(StatusUpdate::entityCount).isEqualTo(0);
+        assertThat(writes).last().isInstanceOf(Write.DropSlice.class);
+    }
+
+    @Test
+    void shouldStillReportAReferenceThatHasLostItsGeometryAfterATakeover() throws Exception {
+        // The second reference keeps a slice in Kafka, so that the next owner restores the neighborhood from there.
+        String nearBoth = NEAR_BUS.replace("\"bus/7\"", "\"bus/7\",\"depot/1\"");
+        put("depot/1", AT_GATE.point());
+        put("bus/7", AWAY.point());
+        Request request = join(nearBoth).request();
+        put("bus/7", PhysicalEntity.NO_GEOMETRY);
+        put("gate/2", AT_GATE.point());
+        statuses.clear();
+
+        takeOver(request, nearBoth);
+        pass(1);
+
+        assertThat(statuses).isNotEmpty().allSatisfy(status -> {
+            assertThat(status.warning()).matches(MovingReferences::areReportedIn);
+            assertThat(status.missing()).containsExactly(EntityId.of("bus/7"));
+        });
+    }
+
+    private void takeOver(Request held, String descriptor) throws Exception {
         FilterInventory inventory = new FilterInventory(id -> true);
         for (Write write : writes) {
             var record = FilterRecords.toRecord("filters", write);
             FilterRecords.read(
                     new ConsumerRecord<>("filters", record.partition(), 0, record.key(), record.value()), inventory);
         }
-        registry = SampleFilters.registry(inventory, 2);
-
-        perform(registry.reconcile(Map.of(request.interest(), FOLLOWING), world.version(), now));
-        positions.put("bus/7", AWAY);
-        pass(1_100);
-
-        assertThat(statuses).last().extracting(StatusUpdate::entityCount).isEqualTo(0);
-        assertThat(writes).last().isInstanceOf(Write.DropSlice.class);
+        registry = new FilterRegistry(inventory, 2, SampleFilters.PARTITIONS, 0, 1, ResolutionExecutor::footprint);
+        perform(registry.reconcile(Map.of(held.interest(), descriptor), world.version(), now));
+        perform(registry.checked(world.missing(registry.references())));
     }
 
     private void driveUntil(long end) throws Exception {

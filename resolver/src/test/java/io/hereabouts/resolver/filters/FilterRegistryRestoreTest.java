@@ -58,7 +58,8 @@ class FilterRegistryRestoreTest {
 
         assertThat(next.reconcile(Map.of(interest(ID), moving), 7, 0).resolutions())
                 .hasSize(1);
-        assertThat(next.checked(new MissingEntities(7, Set.of())).statuses()).isEmpty();
+        assertThat(next.checked(new MissingEntities(7, Set.of(), Set.of())).statuses())
+                .isEmpty();
         assertThat(next.join(request(ID, 1), moving).replies()).isEmpty();
 
         Decision resolved = next.resolved(ID, filter(7, "here", 0).with(area), 0);
@@ -81,7 +82,7 @@ class FilterRegistryRestoreTest {
         FilterRegistry next = successorWithReference();
 
         assertThat(next.references()).containsExactly(GONE);
-        assertThat(next.checked(new MissingEntities(7, Set.of(GONE))).statuses())
+        assertThat(next.checked(new MissingEntities(7, Set.of(GONE), Set.of())).statuses())
                 .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 7, 1, List.of(GONE), "", "", null));
         assertThat(next.references()).isEmpty();
 
@@ -99,7 +100,7 @@ class FilterRegistryRestoreTest {
     @Test
     void shouldAdmitWhoComesAfterARestoreWhenNoReferenceIsDeleted() {
         FilterRegistry next = successorWithReference();
-        next.checked(new MissingEntities(7, Set.of()));
+        next.checked(new MissingEntities(7, Set.of(), Set.of()));
 
         assertThat(next.join(new Request(newcomer(), 2, new InputOffset(0, 2)), "a")
                         .replies())
@@ -130,7 +131,8 @@ class FilterRegistryRestoreTest {
     void shouldNotifyHowANeighborhoodIsWhenTheChangesUpToTheCheckAreKnown() {
         FilterRegistry next = successorWithReference();
 
-        assertThat(next.checked(new MissingEntities(9, Set.of())).statuses()).isEmpty();
+        assertThat(next.checked(new MissingEntities(9, Set.of(), Set.of())).statuses())
+                .isEmpty();
         assertThat(next.changed(change(8, "anywhere"), 0).decision().statuses()).isEmpty();
         assertThat(next.changed(change(9, "anywhere"), 0).decision().statuses())
                 .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 9, 1, List.of(), "", "", null));

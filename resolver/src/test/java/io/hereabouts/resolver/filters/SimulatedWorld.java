@@ -99,7 +99,7 @@ final class SimulatedWorld {
 
     MissingEntities missing(Set<EntityId> ids) {
         return new MissingEntities(
-                version(), ids.stream().filter(gone::contains).collect(Collectors.toSet()));
+                version(), ids.stream().filter(gone::contains).collect(Collectors.toSet()), Set.of());
     }
 
     List<EntityId> unknown(NeighborhoodId id) {

@@ -25,6 +25,7 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A world model on the heap. It is always available, but it is not persistent, so the entities must also be stored
@@ -65,7 +66,12 @@ public final class InMemoryWorld implements WorldModel {
         Snapshot world = newest;
         return new MissingEntities(
                 world.version(),
-                ids.stream().filter(id -> world.entity(id) == null).collect(Collectors.toSet()));
+                ids.stream().filter(id -> world.entity(id) == null).collect(Collectors.toSet()),
+                ids.stream()
+                        .flatMap(id -> Stream.ofNullable(world.entity(id)))
+                        .filter(entity -> !entity.hasGeometry())
+                        .map(PhysicalEntity::id)
+                        .collect(Collectors.toSet()));
     }
 
     @Override

@@ -47,8 +47,8 @@ public final class PostgisWorld implements WorldModel {
     private static final Duration POLL = Duration.ofSeconds(1);
     static final String ENTITY = "SELECT id, categories, ST_AsBinary(geom), properties FROM hereabouts.entity";
 
-    private static final String MISSING = "SELECT asked.id FROM unnest(?::text[]) AS asked(id)"
-            + " WHERE NOT EXISTS (SELECT FROM hereabouts.entity AS e WHERE e.id = asked.id)";
+    private static final String MISSING = "SELECT asked.id, e.id IS NULL FROM unnest(?::text[]) AS asked(id)"
+            + " LEFT JOIN hereabouts.entity AS e ON e.id = asked.id WHERE e.id IS NULL OR ST_IsEmpty(e.geom)";
 
     /**
      * A query that returns all existing categories if any requested category matches no entity, and no row otherwise.
@@ -165,15 +165,16 @@ public final class PostgisWorld implements WorldModel {
         Object[] asked = ids.stream().map(EntityId::value).toArray();
         return read(connection -> {
             Set<EntityId> missing = new HashSet<>();
+            Set<EntityId> withoutGeometry = new HashSet<>();
             try (PreparedStatement statement = connection.prepareStatement(MISSING)) {
                 statement.setArray(1, connection.createArrayOf("text", asked));
                 try (ResultSet rows = statement.executeQuery()) {
                     while (rows.next()) {
-                        missing.add(EntityId.of(rows.getString(1)));
+                        (rows.getBoolean(2) ? missing : withoutGeometry).add(EntityId.of(rows.getString(1)));
                     }
                 }
             }
-            return new MissingEntities(version(connection), missing);
+            return new MissingEntities(version(connection), missing, withoutGeometry);
         });
     }
 
