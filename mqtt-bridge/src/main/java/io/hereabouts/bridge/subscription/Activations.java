@@ -238,7 +238,7 @@ public final class Activations implements SessionListener {
             pending.wanted = pending.wanted.with(pending.wanted.constraint().followingReferences());
             request(pending, now);
         } else if (obstacle.code() != ReasonCode.NOT_AUTHORIZED || mayInspectAwaited(pending)) {
-            refuse(pending, obstacle.code(), reason + "; " + obstacle.reason());
+            refuse(pending, obstacle.code(), reasonForClient(pending, reason) + "; " + obstacle.reason());
         } else {
             refuse(pending, refusal, reasonForClient(pending, reason));
         }

@@ -403,6 +403,10 @@ public final class Interests {
         return Set.copyOf(interestsByNeighborhood.keySet());
     }
 
+    boolean hasAnyIn(NeighborhoodId neighborhood) {
+        return interestsByNeighborhood.containsKey(neighborhood);
+    }
+
     /** Returns whether there is nothing to wait for, because the interest is active, refused or without a holder. */
     boolean isSettled(Interest interest) {
         State state = states.get(interest);

@@ -55,11 +55,9 @@ final class ReferenceFollowing {
      */
     List<Subscription> outdated() {
         List<Subscription> found = new ArrayList<>();
-        if (!reported.isEmpty()) {
-            reported.retainAll(interests.neighborhoods());
-            reported.forEach(neighborhood -> table.forEachOf(neighborhood, found::add));
-            found.removeIf(each -> !shouldFollow(each));
-        }
+        reported.removeIf(neighborhood -> !interests.hasAnyIn(neighborhood));
+        reported.forEach(neighborhood -> table.forEachOf(neighborhood, found::add));
+        found.removeIf(each -> !shouldFollow(each));
         return found;
     }
 
