@@ -47,6 +47,10 @@ public record RuleGuess(
     public record Sample(SampleMessage message, Preview preview) {}
 
     private static final int MAX_MESSAGES = 512;
+
+    /** The limit on the fields of all examined payloads, whose names take most of the time. */
+    private static final int MAX_FIELDS = 10_000;
+
     private static final int MAX_GUESSES = 100;
     private static final int MAX_SAMPLES = 5;
 
@@ -62,11 +66,16 @@ public record RuleGuess(
      * Groups messages by topic pattern, and guesses a rule for each pattern. Returns the rules with a location first,
      * and the rules without an entity last.
      *
-     * @param messages the most important first, because only 512 messages and 100 patterns are examined
+     * @param messages the most important first, because only 512 messages, 10,000 fields and 100 patterns are
+     *     examined
      */
     public static List<RuleGuess> of(List<Unrecognized> messages) {
-        List<Example> examples =
-                messages.stream().limit(MAX_MESSAGES).map(Example::of).toList();
+        List<Example> examples = new ArrayList<>();
+        int fields = 0;
+        for (int i = 0; i < Math.min(messages.size(), MAX_MESSAGES) && fields < MAX_FIELDS; i++) {
+            examples.add(Example.of(messages.get(i)));
+            fields += examples.get(i).fields().columns().size();
+        }
         return PatternGuess.group(examples).entrySet().stream()
                 .limit(MAX_GUESSES)
                 .map(group -> guess(group.getKey(), group.getValue()))

@@ -14,7 +14,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
@@ -222,6 +225,18 @@ class RuleGuessTest {
         assertThat(preview(guess).time()).isEqualTo(time);
         assertThat(guess.doubts()).hasSize(doubt == null ? 0 : 1).allMatch(each -> each.contains(doubt));
         assertThat(preview(guess).problems()).hasSize(problem == null ? 0 : 1).allMatch(each -> each.contains(problem));
+    }
+
+    @Test
+    void shouldExamineFewerMessagesIfTheyHaveManyFields() {
+        String wide = IntStream.range(0, 100).mapToObj("'f%d':1"::formatted).collect(Collectors.joining(",", "{", "}"));
+
+        assertThat(RuleGuess.of(Collections.nCopies(600, message("gps/7", "a", "{'lat':49.4,'lon':8.6}"))))
+                .extracting(RuleGuess::messages)
+                .containsExactly(512L);
+        assertThat(RuleGuess.of(Collections.nCopies(600, message("gps/7", "a", wide))))
+                .extracting(RuleGuess::messages)
+                .containsExactly(100L);
     }
 
     @Test
