@@ -198,7 +198,7 @@ public final class RulesCommand {
                     Files.writeString(file, copy.basedOn(version));
                 }
             } catch (IOException e) {
-                findings.warn(file + " cannot be written; change the version in its first line to " + version);
+                findings.warn(file + " cannot be written; change its line 'Based on version' to " + version);
             }
         }
 

@@ -12,19 +12,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A user's copy of the rules, as {@code rules get} prints it and {@code rules apply} reads it. Its first line can be a
- * comment that names the version from which the copy was made. That line is not part of the rules. Immutable.
+ * A user's copy of the rules, as {@code rules get} prints it and {@code rules apply} reads it. One of its lines can be
+ * a comment that names the version from which the copy was made. That line is not part of the rules. Immutable.
+ *
+ * @param baseLine the number of that line, counted from 1. It is the first line, unless the user has written above it.
  */
-record RulesCopy(OptionalLong base, String text) {
+record RulesCopy(OptionalLong base, long baseLine, String text) {
 
-    private static final Pattern FIRST_LINE = Pattern.compile("\uFEFF?# Based on version (\\d{1,18})\\b.*(\\R|\\z)");
+    private static final Pattern BASE = Pattern.compile("(?m)^\uFEFF?# Based on version (\\d{1,18})\\b.*(\\R|\\z)");
     private static final Pattern LINE_NUMBER = Pattern.compile("(?m)^( *line )(\\d{1,9})(?=: )");
 
     static RulesCopy parse(String content) {
-        Matcher first = FIRST_LINE.matcher(content);
-        return first.lookingAt()
-                ? new RulesCopy(OptionalLong.of(Long.parseLong(first.group(1))), content.substring(first.end()))
-                : new RulesCopy(OptionalLong.empty(), content);
+        Matcher base = BASE.matcher(content);
+        if (!base.find()) {
+            return new RulesCopy(OptionalLong.empty(), Long.MAX_VALUE, content);
+        }
+        String above = content.substring(0, base.start());
+        return new RulesCopy(
+                OptionalLong.of(Long.parseLong(base.group(1))),
+                above.lines().count() + 1,
+                above + content.substring(base.end()));
     }
 
     /** Reads a file, or standard input for {@code -}. */
@@ -54,10 +61,9 @@ record RulesCopy(OptionalLong base, String text) {
 
     /** Converts the line numbers in a message about {@link #text} to those of the user's file. */
     String withLinesOfFile(String message) {
-        return base.isEmpty()
-                ? message
-                : LINE_NUMBER
-                        .matcher(message)
-                        .replaceAll(line -> line.group(1) + (Integer.parseInt(line.group(2)) + 1));
+        return LINE_NUMBER.matcher(message).replaceAll(found -> {
+            int line = Integer.parseInt(found.group(2));
+            return found.group(1) + (line < baseLine ? line : line + 1);
+        });
     }
 }
