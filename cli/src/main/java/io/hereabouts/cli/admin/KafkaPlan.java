@@ -76,11 +76,6 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                         "Read",
                         "Describe"),
                 Acl.prefixed(
-                        "group",
-                        catalogue.webhookGroups(),
-                        "Optional: trackers delete the consumer group of a removed webhook.",
-                        "Delete"),
-                Acl.prefixed(
                         "transactional-id",
                         prefix,
                         "Trackers and changes of the world model use transactions.",

@@ -240,18 +240,13 @@ public record TopicCatalogue(
         return prefix + "tracker-events";
     }
 
-    /** Returns the common prefix of the consumer groups that send {@link #events} to webhooks. */
-    public String webhookGroups() {
-        return prefix + "tracker-webhook/";
-    }
-
     /**
      * Returns the consumer group of a webhook.
      *
      * @param since when the webhook was added to the rules, in epoch milliseconds
      */
     public String webhookGroup(String name, long since) {
-        return webhookGroups() + name + "/" + since;
+        return prefix + "tracker-webhook/" + name + "/" + since;
     }
 
     /** Returns the common prefix of the consumer groups of all sources that read this Kafka topic of a user. */

@@ -12,14 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DeleteConsumerGroupsOptions;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The webhooks of one tracker. Each webhook is a consumer group of the Kafka topic {@code events}, so its events wait
@@ -27,9 +22,6 @@ import org.slf4j.LoggerFactory;
  * health check. Thread-safe.
  */
 public final class Webhooks implements HealthCheck, AutoCloseable {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Webhooks.class);
-    private static final int DELETE_TIMEOUT_MILLIS = 20_000;
 
     private record Running(WebhookConsumer consumer, TopicFollower follower, WebhookMonitor monitor) {}
 
@@ -55,7 +47,8 @@ public final class Webhooks implements HealthCheck, AutoCloseable {
 
     /**
      * Starts, changes and removes webhooks, so that exactly these run. A changed webhook keeps its backlog, and a
-     * removed webhook loses it. Does not wait for Kafka.
+     * removed webhook loses it. Kafka deletes the consumer group of a removed webhook after
+     * {@code offsets.retention.minutes}. Does not wait for Kafka.
      *
      * @throws KafkaException if a Kafka client cannot be created; call this method again
      */
@@ -68,7 +61,7 @@ public final class Webhooks implements HealthCheck, AutoCloseable {
         closing.removeIf(CompletableFuture::isDone);
         for (String group : Set.copyOf(byGroup.keySet())) {
             if (!wanted.containsKey(group)) {
-                closing.add(stop(group).thenRun(() -> delete(group)));
+                closing.add(stop(group));
             }
         }
         wanted.forEach((group, webhook) -> byGroup.computeIfAbsent(group, absent -> start(webhook))
@@ -95,23 +88,6 @@ public final class Webhooks implements HealthCheck, AutoCloseable {
         running.monitor().removeMetrics();
         return CompletableFuture.runAsync(
                 running.follower()::close, Objects.requireNonNull(transport).threads());
-    }
-
-    /**
-     * Deletes the group of a removed webhook, which succeeds for the last tracker that leaves it. A group that stays
-     * behind is never used again, and Kafka deletes it after {@code offsets.retention.minutes}.
-     */
-    private void delete(String group) {
-        try (Admin admin = Admin.create(settings.kafka().base("hereabouts-webhook-removal"))) {
-            admin.deleteConsumerGroups(
-                            List.of(group), new DeleteConsumerGroupsOptions().timeoutMs(DELETE_TIMEOUT_MILLIS))
-                    .all()
-                    .get();
-        } catch (ExecutionException e) {
-            LOG.debug("Did not delete the consumer group {}", group, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override

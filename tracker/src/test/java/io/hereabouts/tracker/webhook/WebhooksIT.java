@@ -196,7 +196,7 @@ class WebhooksIT {
         webhooks.update(List.of());
 
         await().until(() ->
-                new ConsumerGroups(admin).members(webhook.group(topics)).isEmpty());
+                new ConsumerGroups(admin).members(webhook.group(topics)).orElse(0) == 0);
         assertThat(metrics.getMeters()).isEmpty();
     }
 
