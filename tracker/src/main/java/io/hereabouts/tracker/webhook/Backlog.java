@@ -74,6 +74,11 @@ final class Backlog {
         return isLoading ? loadedUntil : countedUntil;
     }
 
+    /** Returns whether the consumer still has to load records that come before an offset. */
+    boolean needsRecordsBefore(long offset) {
+        return loadedUntil < offset;
+    }
+
     /**
      * Gives up the events that are not loaded, because Kafka has deleted the records before {@code offset}. The
      * consumer must continue at that offset, and counts the remaining events again.

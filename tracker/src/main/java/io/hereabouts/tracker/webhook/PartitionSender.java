@@ -72,6 +72,11 @@ final class PartitionSender {
         return backlog.continueFrom(position);
     }
 
+    /** See {@link Backlog#needsRecordsBefore}. */
+    synchronized boolean needsRecordsBefore(long offset) {
+        return backlog.needsRecordsBefore(offset);
+    }
+
     /** See {@link Backlog#skipTo}. Reports the events that are lost. */
     synchronized void skipTo(long offset) {
         long lost = backlog.skipTo(offset);

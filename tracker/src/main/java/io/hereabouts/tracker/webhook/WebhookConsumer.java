@@ -139,8 +139,24 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
         });
         startPausedPartitions();
         if (System.nanoTime() - committedAt >= COMMIT_INTERVAL_NANOS) {
-            monitor.update(commit(senders));
+            WebhookProgress progress = commit(senders);
+            monitor.update(progress);
+            if (progress.failing()) {
+                skipDeletedEvents();
+            }
         }
+    }
+
+    /** Finds a loss while it happens. The consumer would reach the gap only after the receiver has recovered. */
+    private void skipDeletedEvents() {
+        Map<TopicPartition, Long> beginnings = consumer.beginningOffsets(senders.keySet());
+        senders.forEach((partition, sender) -> {
+            long beginning = beginnings.getOrDefault(partition, 0L);
+            if (sender.needsRecordsBefore(beginning)) {
+                sender.skipTo(beginning);
+                consumer.seek(partition, beginning);
+            }
+        });
     }
 
     private List<ConsumerRecord<byte[], byte[]>> read() {

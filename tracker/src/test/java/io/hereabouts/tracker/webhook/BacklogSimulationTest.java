@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -60,6 +61,23 @@ class BacklogSimulationTest {
         assertThat(reportedLost > 0 && !deletes).isFalse();
     }
 
+    @Test
+    void shouldFindALossBeforeAnyEventHasBeenSent() {
+        for (; end < 100; end++) {
+            selected.add(end);
+        }
+        read(100);
+        assertThat(backlog.needsRecordsBefore(2)).isFalse();
+        assertThat(backlog.needsRecordsBefore(60)).isTrue();
+
+        reportedLost = backlog.skipTo(60);
+        position = 60;
+        read(100);
+
+        assertThat(backlog.needsRecordsBefore(60)).isFalse();
+        assertThat(reportedLost).isPositive().isEqualTo(100 - backlog.size());
+    }
+
     /** Appends records, of which some are transaction markers or events that the webhook does not select. */
     private void append(Random random) {
         for (int i = random.nextInt(10); i > 0; i--, end++) {
@@ -101,6 +119,9 @@ class BacklogSimulationTest {
             backlog = new Backlog(position, MAX_BYTES);
         } else if (chance == 1 && deletes) {
             start += (end - start) * 3 / 4;
+        } else if (chance < 10 && backlog.needsRecordsBefore(start)) {
+            reportedLost += backlog.skipTo(start);
+            position = start;
         }
     }
 }

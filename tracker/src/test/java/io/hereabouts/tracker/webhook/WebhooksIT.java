@@ -245,6 +245,7 @@ class WebhooksIT {
         admin.deleteRecords(Map.of(new TopicPartition(topics.events(), 0), RecordsToDelete.beforeOffset(end)))
                 .all()
                 .get();
+        awaitStatus(webhook, now -> now.lost() > 0);
         receiver.answerWith(WebhookReceiver.status(204));
 
         WebhookStatus status = awaitStatus(webhook, now -> now.backlog() == 0 && now.lost() > 0);
