@@ -135,6 +135,7 @@ final class Requests implements AutoCloseable {
         }
         String contentType = rule.body().map(BodyTemplate::contentType).orElse(BodyTemplate.JSON_TYPE);
         return client.POST(url.uri())
+                .host(url.host())
                 // The tag gives each webhook connections of its own, even if another webhook has the same host.
                 .tag(rule.name())
                 .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)

@@ -65,6 +65,20 @@ class WebhookRuleTest {
                 .hasMessageNotContaining("SECRET");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "http://node_red:1880/a_b, node_red, 1880, /a_b",
+        "http://ann_b:c_d@node_red, node_red, -1, ''",
+        "http://ann_b:80@example.org/a_b, example.org, -1, /a_b",
+        "http://node_red/ann@a_b, node_red, -1, /ann@a_b"
+    })
+    void shouldAcceptAnUnderscoreInAHostName(String text, String host, int port, String path) {
+        WebhookUrl url = WebhookUrl.parse(text);
+
+        assertThat(url.host()).isEqualTo(host);
+        assertThat(url.uri()).hasPort(port).hasPath(path);
+    }
+
     @Test
     void shouldRefuseTooManyWebhooks() {
         String webhooks = IntStream.rangeClosed(0, WebhookRule.MAX_WEBHOOKS)
