@@ -13,7 +13,6 @@ import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.WebhookReceiver;
 import io.hereabouts.testkit.process.WebhookReceiver.Post;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.crypto.Mac;
@@ -80,7 +80,12 @@ class RequestsTest {
     }
 
     private Outcome postTo(String url) throws Exception {
-        return post("url: '" + url + "'");
+        return postTo(requests, url);
+    }
+
+    private static Outcome postTo(Requests client, String url) throws Exception {
+        return client.post(Hooks.rule("hook", "events: '#', url: '" + url + "'"), EVENT)
+                .get();
     }
 
     @Test
@@ -241,30 +246,50 @@ class RequestsTest {
                 .isEqualTo(Outcome.failed("cannot connect: Connection refused"));
         try (ServerSocket silent = new ServerSocket(0);
                 Requests impatient = new Requests(new Secrets(Optional.empty()), threads, Duration.ofMillis(50))) {
-            String keys = "events: '#', url: 'http://127.0.0.1:" + silent.getLocalPort() + "/SECRET'";
-
-            assertThat(impatient.post(Hooks.rule("hook", keys), EVENT).get().detail())
+            assertThat(postTo(impatient, "http://127.0.0.1:" + silent.getLocalPort() + "/SECRET")
+                            .detail())
                     .startsWith("no answer within");
         }
     }
 
     @Test
-    void shouldNotTrustAnUnknownCertificate(@TempDir Path keys) throws Exception {
+    void shouldDeliverOverTlsOnlyToATrustedCertificateOfTheHost(@TempDir Path keys) throws Exception {
         EdgeKeystore files = EdgeKeystore.make(keys);
         char[] password = Files.readString(files.passwordFile()).toCharArray();
         KeyManagerFactory key = KeyManagerFactory.getInstance("PKIX");
         key.init(KeyStore.getInstance(files.keystore().toFile(), password), password);
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(key.getKeyManagers(), null, null);
-        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getRequestBody().readAllBytes();
+                exchange.sendResponseHeaders(204, -1);
+            }
+        });
         server.start();
-        try {
-            assertThat(postTo("https://127.0.0.1:" + server.getAddress().getPort() + "/")
-                            .detail())
-                    .startsWith("TLS has failed: unable to find valid certification path");
+        String url = "https://127.0.0.1:" + server.getAddress().getPort() + "/";
+        try (Requests trusting = trusting(files)) {
+            assertThat(postTo(url).detail()).startsWith("TLS has failed: unable to find valid certification path");
+            assertThat(postTo(trusting, url).kind()).isEqualTo(Outcome.Kind.DELIVERED);
+            // The certificate does not name this address of the same server.
+            assertThat(postTo(trusting, url.replace("127.0.0.1", "127.0.0.2")).detail())
+                    .startsWith("TLS has failed: No subject alternative");
         } finally {
             server.stop(0);
+        }
+    }
+
+    /** Starts a client with the options that the guide gives for a private certificate authority. */
+    private Requests trusting(EdgeKeystore files) throws Exception {
+        Properties before = (Properties) System.getProperties().clone();
+        System.setProperty("javax.net.ssl.trustStore", files.keystore().toString());
+        System.setProperty("javax.net.ssl.trustStorePassword", Files.readString(files.passwordFile()));
+        try {
+            return new Requests(new Secrets(Optional.empty()), threads, Duration.ofMinutes(2));
+        } finally {
+            System.setProperties(before);
         }
     }
 }
