@@ -52,7 +52,7 @@ public record RuleSet(
                     named(document, "collections", (name, entry) -> CollectionRule.read(name, entry, parser)),
                     named(document, "silence", (name, entry) -> SilenceRule.read(name, entry, parser)),
                     named(document, "alarms", (name, entry) -> AlarmRule.read(name, entry, collections)),
-                    WebhookRule.readAll(document));
+                    named(document.limitSize("webhooks", WebhookRule.MAX_WEBHOOKS), "webhooks", WebhookRule::read));
             AlarmRule.checkTotalCost(rules.alarms, document);
             document.refuseUnknownKeys();
             return rules;

@@ -4,8 +4,6 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.event.RuleKeys;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -34,19 +32,8 @@ public record WebhookRule(
 
     private static final Pattern FILE = Pattern.compile("[A-Za-z0-9._/-]{1,255}");
 
-    /** Reads the key {@code webhooks} of a document. An entry with a problem is left out, and the problem recorded. */
-    public static List<WebhookRule> readAll(StrictObject document) {
-        Map<String, StrictObject> entries = document.objectsByName("webhooks");
-        if (entries.size() > MAX_WEBHOOKS) {
-            document.problem("webhooks", "has " + entries.size() + " webhooks, expected at most " + MAX_WEBHOOKS);
-            return List.of();
-        }
-        return entries.entrySet().stream()
-                .flatMap(entry -> read(entry.getKey(), entry.getValue()).stream())
-                .toList();
-    }
-
-    private static Optional<WebhookRule> read(String name, StrictObject entry) {
+    /** Reads one webhook, and records its problems in {@code entry}. */
+    public static Optional<WebhookRule> read(String name, StrictObject entry) {
         RuleKeys.checkName(name, entry);
         Optional<TopicFilter> events = entry.require("events").parsed("events", WebhookRule::events);
         if (entry.has("url") == entry.has("url-file")) {

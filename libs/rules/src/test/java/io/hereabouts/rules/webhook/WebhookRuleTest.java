@@ -86,7 +86,7 @@ class WebhookRuleTest {
                 .collect(Collectors.joining());
 
         assertThatThrownBy(() -> RuleSet.parse("webhooks:\n" + webhooks, DescriptorLimits.DEFAULT))
-                .hasMessageContaining("has 51 webhooks, expected at most 50");
+                .hasMessageContaining("has 51 entries, expected at most 50");
     }
 
     @Test
