@@ -85,8 +85,7 @@ final class Doctor {
             checks.add(new TrackerCheck(wiring.kafka(), wiring.topics()).run());
         }
         if (!skip(RulesCheck.NAME, "topics")) {
-            checks.add(new RulesCheck(wiring).run());
-            checks.addAll(WebhookChecks.run(wiring));
+            checks.addAll(new RulesCheck(wiring).run());
         }
         DevicesCheck.run(edges()).ifPresent(checks::add);
         return checks;

@@ -7,7 +7,7 @@ import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class WebhookChecksTest {
+class RulesCheckTest {
 
     @ParameterizedTest
     @CsvSource(
@@ -24,7 +24,7 @@ class WebhookChecksTest {
             String state, long refused, long lost, String now, Check.State expected, String detail) {
         var status = new WebhookStatus("hook", state, 3, null, null, "HTTP 400", "2026-05-04T10:00:00Z", refused, lost);
 
-        Check check = WebhookChecks.check(status, Instant.parse("2026-05-04T" + now + ":00Z"), 0);
+        Check check = RulesCheck.check(status, Instant.parse("2026-05-04T" + now + ":00Z"), 0);
 
         assertThat(check.state()).isEqualTo(expected);
         assertThat(check.detail()).startsWith(detail);
