@@ -160,7 +160,7 @@ class RuleSetTest {
         assertThatThrownBy(() -> RuleSet.parse(
                         "collections: {a: {geofences: {moving: 'bus/*'}, distance: size(id)}}",
                         DescriptorLimits.DEFAULT))
-                .hasMessageContaining("collections.a.distance: expected a number, because moving geofences");
+                .hasMessageContaining("collections.a.distance: expected a number above 0, the radius");
     }
 
     @Test

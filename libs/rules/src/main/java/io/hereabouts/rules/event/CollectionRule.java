@@ -35,9 +35,6 @@ public record CollectionRule(
         RuleKeys.checkName(name, entry);
         Optional<GeofenceSource> geofences = GeofenceSource.read(entry, parser);
         Distance distance = entry.parsed("distance", Distance::parse).orElse(new Distance.Fixed(0));
-        if (geofences.orElse(null) instanceof GeofenceSource.Moving && distance instanceof Distance.Computed) {
-            entry.problem("distance", "expected a number, because moving geofences have no properties");
-        }
         TopicFilter topic = RuleKeys.topic(entry);
         List<String> events = entry.texts("detect");
         Optional<String> detect = Optional.of(events.isEmpty() ? "enter,exit" : String.join(",", events));

@@ -13,8 +13,8 @@ public final class RuleKeys {
     static final int MAX_NUMBER = 999_999_999;
 
     /**
-     * The valid names of rules. A name becomes one level of the topic names of events, so it
-     * must not contain a slash or a wildcard.
+     * The valid names of rules. A name becomes one level of the topic names of events, so it must not contain a slash
+     * or a wildcard.
      */
     private static final Pattern NAME = Pattern.compile("[^/+#\\p{C}]{1,128}");
 
