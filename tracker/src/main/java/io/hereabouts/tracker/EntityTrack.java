@@ -126,13 +126,18 @@ final class EntityTrack {
         }
     }
 
-    /** Copies the fields that each collection names from a message into the events that its fix has caused. */
+    /**
+     * Copies the fields that each collection names from a message into the events that its fix has caused. A message
+     * outside the collection's topic filter can cause an exit, but its payload is not meant for the subscribers.
+     */
     private void addPayloadFields(int firstEvent, MessageContent content) {
         for (int index = firstEvent; index < events.size(); index++) {
             TrackerEvent event = events.get(index);
             CollectionRule rule =
                     rules.collectionRule(event.payload().path("collection").asText());
-            if (rule != null && !event.payload().has(TrackerEvent.REASON)) {
+            if (rule != null
+                    && rule.topic().matches(content.report().topic())
+                    && !event.payload().has(TrackerEvent.REASON)) {
                 content.addFieldsTo(event, rule.payload());
             }
         }

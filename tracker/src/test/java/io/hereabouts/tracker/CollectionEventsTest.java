@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateGeofence;
@@ -309,6 +310,18 @@ class CollectionEventsTest {
         assertThat(payload(events.get(0)).path("payload").toString().replace('"', '\''))
                 .isEqualTo("{'speed':31,'engine':{'rpm':900},'a.b':12345678901234567890}");
         assertThat(payload(events.get(1)).path("payload")).hasToString("{}");
+    }
+
+    @Test
+    void shouldCopyNoFieldsOfAMessageOnAnotherTopic() throws Exception {
+        tracker.useRules(RULES + "    payload: [driver]");
+        drive(13.4, 52.5);
+        tracker.publish(
+                "van/7", tracker.fix(13.41, 52.5).setTopic("private").setPayload(UTF_8.encode("{\"driver\":7}")));
+
+        JsonNode exit = payload(tracker.events().get(1));
+        assertThat(exit.path("event").asText()).isEqualTo("exit");
+        assertThat(exit.has("payload")).isFalse();
     }
 
     @Test
