@@ -195,13 +195,15 @@ final class EntityAlarms {
             Alarm alarm, OpenAlarms open, MessageContent message, List<CollectionTrack> visited, boolean isLatestFix) {
         String name = alarm.rule().collection();
         if (name == null) {
-            return open.test(alarm, message, null, Map.of());
+            return open.test(alarm, message, null, Map.of(), /* mayRaise= */ true);
         }
         boolean isTested = false;
         for (CollectionVisit visit : visitsTo(name, visited)) {
             Map<String, String> geofence = rules.propertiesOf(name, visit.getGeofence());
             if (geofence != null && (isLatestFix || open.time() >= visit.getSince())) {
-                isTested |= open.test(alarm, message, visit, geofence);
+                boolean mayRaise =
+                        live.isAt(name, visit.getGeofence(), message.report().appendedAt(), Uptime.NONE);
+                isTested |= open.test(alarm, message, visit, geofence, mayRaise);
             }
         }
         return isTested;
@@ -298,11 +300,14 @@ final class EntityAlarms {
     private long due(AlarmTrack track, OpenAlarm open, Uptime uptime) {
         PendingAlarm pending = open.getPending();
         Alarm alarm = rules.alarms().get(track.getRule());
-        boolean awaitsGeofences =
-                !open.getCollection().equals(OpenAlarms.NONE) && !rules.knowsGeofences(open.getCollection());
-        return pending == null || alarm == null || awaitsGeofences
-                ? EntityTrack.NEVER
-                : uptime.due(pending.getTimerStart(), Math.max(0, alarm.rule().forMillis() - pending.getMillis()));
+        if (pending == null || alarm == null) {
+            return EntityTrack.NEVER;
+        }
+        long due = uptime.due(pending.getTimerStart(), Math.max(0, alarm.rule().forMillis() - pending.getMillis()));
+        boolean waits = due <= uptime.until()
+                && !open.getCollection().equals(OpenAlarms.NONE)
+                && !live.isAt(open.getCollection(), open.getGeofence(), due, uptime);
+        return waits ? EntityTrack.NEVER : due;
     }
 
     private Occasion liveOccasion(long time) {

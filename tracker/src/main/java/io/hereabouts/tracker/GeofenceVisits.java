@@ -9,6 +9,7 @@ import io.hereabouts.model.event.LastFix;
 import io.hereabouts.model.event.Visit;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
@@ -295,20 +296,20 @@ final class GeofenceVisits {
      * Emits a {@code dwell} event for each visit whose dwell time has elapsed by the end of the uptime, although no new
      * fix has arrived. Returns the track in which these visits are marked as reported.
      */
-    CollectionTrack fireDwellTimers(GeofenceCollection collection, CollectionTrack track, Uptime uptime) {
-        if (nextDue(collection, track, uptime) > uptime.until()) {
+    CollectionTrack fireDwellTimers(CollectionRule rule, CollectionTrack track, Uptime uptime) {
+        if (nextDue(rule, track, uptime) > uptime.until()) {
             return track;
         }
         List<CollectionVisit> after = new ArrayList<>();
         for (CollectionVisit visit : track.getVisits()) {
-            long due = due(collection, track, visit, uptime);
+            long due = due(rule, track, visit, uptime);
             if (due > uptime.until()) {
                 after.add(visit);
                 continue;
             }
             // The event time is extrapolated from the device's own clock, so that it is consistent with the times of
             // the enter and exit events. An outage delays the event, but does not change its time.
-            long time = Math.max(track.getFix().getTime(), visit.getSince()) + remainingDwell(collection, visit);
+            long time = Math.max(track.getFix().getTime(), visit.getSince()) + remainingDwell(rule, visit);
             var unused = emit(Event.DWELL, track.getCollection(), visit, time, track.getFix());
             after.add(new CollectionVisit(visit.getGeofence(), visit.getSince(), Visit.DWELT, visit.getProperties()));
         }
@@ -316,28 +317,28 @@ final class GeofenceVisits {
     }
 
     /** Returns when the next dwell timer of a track is due; {@link EntityTrack#NEVER} if none is running. */
-    static long nextDue(GeofenceCollection collection, CollectionTrack track, Uptime uptime) {
+    static long nextDue(CollectionRule rule, CollectionTrack track, Uptime uptime) {
         long next = EntityTrack.NEVER;
         for (CollectionVisit visit : track.getVisits()) {
-            next = Math.min(next, due(collection, track, visit, uptime));
+            next = Math.min(next, due(rule, track, visit, uptime));
         }
         return next;
     }
 
-    private static long due(
-            GeofenceCollection collection, CollectionTrack track, CollectionVisit visit, Uptime uptime) {
+    /** Returns when the dwell timer of a visit is due; {@link EntityTrack#NEVER} if it is not running. */
+    static long due(CollectionRule rule, CollectionTrack track, CollectionVisit visit, Uptime uptime) {
         if (track.getTimerStart() == NO_TIMER
                 || visit.getMillis() == Visit.DWELT
-                || !detects(collection, Event.DWELL)) {
+                || !rule.detection().events().contains(Event.DWELL)) {
             return EntityTrack.NEVER;
         }
         // A visit begins after the last fix if its geofence was created or moved then.
         long start = visit.getSince() > track.getFix().getTime() ? visit.getSince() : track.getTimerStart();
-        return uptime.due(start, remainingDwell(collection, visit));
+        return uptime.due(start, remainingDwell(rule, visit));
     }
 
-    private static long remainingDwell(GeofenceCollection collection, CollectionVisit visit) {
-        return Math.max(0, collection.rule().detection().dwellMillis() - visit.getMillis());
+    private static long remainingDwell(CollectionRule rule, CollectionVisit visit) {
+        return Math.max(0, rule.detection().dwellMillis() - visit.getMillis());
     }
 
     /**

@@ -83,7 +83,7 @@ final class MovingVisits {
         }
         if (frozen.size() >= limit) {
             geofences.onCrowded(appendedAt);
-        } else if (track != null && detects(Event.CROSS)) {
+        } else if (track != null && geofences.rule().detection().events().contains(Event.CROSS)) {
             Location origin = GeofenceVisits.lastFix(track.getFix()).origin(fix);
             if (origin != null) {
                 freeze(geofences.candidates(origin, location), isRecent, fix.thing(), resting, limit);
@@ -91,34 +91,50 @@ final class MovingVisits {
         }
         int firstEvent = visits.events().size();
         CollectionTrack after = visits.afterFix(frozenCollection(), tested, fix, topic, appendedAt, latest);
-        for (TrackerEvent event : addDistances(firstEvent)) {
+        addDistances(firstEvent);
+        if (track != null) {
             // The earlier fix was outside when it was tested, even if the geofence has moved over it since.
-            if (track != null) {
-                event.payload().remove("initial");
-            }
+            eventsFrom(firstEvent).forEach(event -> event.payload().remove("initial"));
         }
         return plus(after, resting);
     }
 
-    /** Emits the {@code dwell} events that are due. The timer of a visit waits while its geofence is elsewhere. */
+    /** Emits the {@code dwell} events that are due. */
     CollectionTrack fireDwellTimers(CollectionTrack track, Uptime uptime) {
-        if (!detects(Event.DWELL)) {
+        List<CollectionVisit> due = new ArrayList<>();
+        List<CollectionVisit> others = new ArrayList<>();
+        for (CollectionVisit visit : track.getVisits()) {
+            (dwellDue(track, visit, uptime) <= uptime.until() ? due : others).add(visit);
+        }
+        if (due.isEmpty()) {
             return track;
         }
-        List<CollectionVisit> resting = new ArrayList<>();
-        CollectionTrack near = freeze(track, position -> isNear(track.getFix(), position), resting);
         int firstEvent = visits.events().size();
-        CollectionTrack after = visits.fireDwellTimers(frozenCollection(), near, uptime);
-        return addDistances(firstEvent).isEmpty() ? track : plus(after, resting);
+        CollectionTrack after = visits.fireDwellTimers(geofences.rule(), GeofenceVisits.withVisits(track, due), uptime);
+        addDistances(firstEvent);
+        return plus(after, others);
     }
 
     /** Returns when the next dwell timer is due; {@link EntityTrack#NEVER} if none is running. */
     long nextDwell(CollectionTrack track, Uptime uptime) {
-        if (!detects(Event.DWELL) || track.getVisits().isEmpty()) {
-            return EntityTrack.NEVER;
+        long next = EntityTrack.NEVER;
+        for (CollectionVisit visit : track.getVisits()) {
+            next = Math.min(next, dwellDue(track, visit, uptime));
         }
-        CollectionTrack near = freeze(track, position -> isNear(track.getFix(), position), new ArrayList<>());
-        return GeofenceVisits.nextDue(frozenCollection(), near, uptime);
+        return next;
+    }
+
+    private long dwellDue(CollectionTrack track, CollectionVisit visit, Uptime uptime) {
+        long due = GeofenceVisits.due(geofences.rule(), track, visit, uptime);
+        return due > uptime.until() || isAt(visit.getGeofence(), track.getFix(), due, uptime) ? due : EntityTrack.NEVER;
+    }
+
+    /**
+     * Returns whether a geofence is still around a fix, and is not stale at the given time. A visit can outlast both,
+     * because it ends only with the entity's next fix, or with a timer that waits for all partitions.
+     */
+    boolean isAt(String geofence, StateFix fix, long time, Uptime uptime) {
+        return freeze(geofence, position -> time <= staleAt(position, uptime) && isNear(fix, position));
     }
 
     private boolean isNear(StateFix fix, Position position) {
@@ -144,7 +160,7 @@ final class MovingVisits {
         }
         int firstEvent = visits.events().size();
         CollectionTrack after = visits.exit(track, frozen::containsKey, latest, TrackerEvent.STALE);
-        var unused = addDistances(firstEvent);
+        addDistances(firstEvent);
         return visits.exitRemoved(after, removed::contains, latest);
     }
 
@@ -161,9 +177,11 @@ final class MovingVisits {
 
     private long endOf(CollectionVisit visit, @Nullable Position position, Uptime uptime) {
         // Another tracker may have begun the visit, with a position that this tracker has not read yet.
-        return position == null
-                ? visit.getSince()
-                : uptime.due(position.heardAt(), Math.max(0, position.time() + entities.maxAge() - position.heardAt()));
+        return position == null ? visit.getSince() : staleAt(position, uptime);
+    }
+
+    private long staleAt(Position position, Uptime uptime) {
+        return uptime.due(position.heardAt(), Math.max(0, position.time() + entities.maxAge() - position.heardAt()));
     }
 
     /**
@@ -210,17 +228,18 @@ final class MovingVisits {
         return new GeofenceCollection(geofences.rule(), members);
     }
 
-    /** Adds the distance in meters between the entity and the geofence's center to the new events, and returns them. */
-    private List<TrackerEvent> addDistances(int firstEvent) {
-        List<TrackerEvent> events =
-                visits.events().subList(firstEvent, visits.events().size());
-        for (TrackerEvent event : events) {
+    /** Adds the distance in meters between the entity and the geofence's center to the new events. */
+    private void addDistances(int firstEvent) {
+        for (TrackerEvent event : eventsFrom(firstEvent)) {
             Position center = Objects.requireNonNull(
                     frozen.get(event.payload().path("geofence").asText()));
             double metres = center.location().distance(GeofenceVisits.locationOf(Objects.requireNonNull(event.fix())));
             event.payload().put("distance", Math.round(metres * 100) / 100.0);
         }
-        return events;
+    }
+
+    private List<TrackerEvent> eventsFrom(int index) {
+        return visits.events().subList(index, visits.events().size());
     }
 
     private static CollectionTrack plus(CollectionTrack track, List<CollectionVisit> resting) {
@@ -230,9 +249,5 @@ final class MovingVisits {
         List<CollectionVisit> all = new ArrayList<>(track.getVisits());
         all.addAll(resting);
         return GeofenceVisits.withVisits(track, all);
-    }
-
-    private boolean detects(Event event) {
-        return geofences.rule().detection().events().contains(event);
     }
 }

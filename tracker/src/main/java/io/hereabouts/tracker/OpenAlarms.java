@@ -54,15 +54,21 @@ final class OpenAlarms {
      *
      * @param visit the visit to the geofence of that alarm; null if the rule has no collection
      * @param geofence all properties of that geofence
+     * @param mayRaise false if the message can only end the alarm
      * @return false if the condition has failed, so that nothing has changed
      */
-    boolean test(Alarm alarm, MessageContent message, @Nullable CollectionVisit visit, Map<String, String> geofence) {
+    boolean test(
+            Alarm alarm,
+            MessageContent message,
+            @Nullable CollectionVisit visit,
+            Map<String, String> geofence,
+            boolean mayRaise) {
         OpenAlarm open = byGeofence.get(visit == null ? NONE : visit.getGeofence());
         boolean isRaised = open != null && open.getPending() == null;
         Verdict verdict = alarm.test(message.input(), geofence, isRaised);
         if (verdict == Verdict.FALSE && open != null) {
             close(open, null, message);
-        } else if (verdict == Verdict.TRUE && !isRaised) {
+        } else if (verdict == Verdict.TRUE && !isRaised && mayRaise) {
             hold(alarm.rule(), open == null ? open(alarm.rule(), message, visit) : open, message);
         }
         return verdict != Verdict.FAILED;

@@ -44,11 +44,6 @@ record ResolvedRules(
         return null;
     }
 
-    /** Returns whether the geofences of a collection are known, because they move or have been resolved. */
-    boolean knowsGeofences(String collection) {
-        return collections.containsKey(collection) || moving.collection(collection) != null;
-    }
-
     /** Returns the properties of a geofence for the conditions of alarms; null if there is no such geofence. */
     @Nullable
     Map<String, String> propertiesOf(String collection, String geofence) {

@@ -230,8 +230,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             problem = e.getMessage();
         }
         // The publication is applied without its location and its alarms, because the entity did publish, and must not
-        // be reported
-        // with the event "silent".
+        // be reported with the event "silent".
         var unused = apply(report.withoutFixAndAlarms(), stored, change);
         return deadLetter(record, TOO_COMPLEX, problem);
     }

@@ -175,11 +175,22 @@ final class Trip {
             GeofenceCollection collection = rules.collections().get(track.getCollection());
             MovingVisits moving = movingVisits(track.getCollection());
             if (collection != null) {
-                put(visits.fireDwellTimers(collection, track, uptime));
+                put(visits.fireDwellTimers(collection.rule(), track, uptime));
             } else if (moving != null) {
                 put(moving.fireDwellTimers(track, uptime));
             }
         }
+    }
+
+    /**
+     * Returns whether the entity is known to be at the geofence of one of its visits at the given time. That is not
+     * known before a collection has been resolved, nor if a moving geofence has left or is stale.
+     */
+    boolean isAt(String collection, String geofence, long time, Uptime uptime) {
+        MovingVisits moving = movingVisits(collection);
+        return moving == null
+                ? rules.collections().containsKey(collection)
+                : fix != null && moving.isAt(geofence, fix, time, uptime);
     }
 
     /** Ends the visits to moving geofences whose positions were stale by the end of the uptime. */
@@ -211,7 +222,7 @@ final class Trip {
             GeofenceCollection collection = rules.collections().get(track.getCollection());
             MovingVisits moving = movingVisits(track.getCollection());
             if (collection != null) {
-                next = Math.min(next, GeofenceVisits.nextDue(collection, track, uptime));
+                next = Math.min(next, GeofenceVisits.nextDue(collection.rule(), track, uptime));
             } else if (moving != null) {
                 next = Math.min(next, moving.nextDwell(track, uptime));
             }

@@ -245,6 +245,64 @@ class MovingGeofencesTest {
     }
 
     @Test
+    void shouldRaiseAnAlarmByTimerOnlyAtAGeofenceThatIsStillThere() throws Exception {
+        tracker.useRules(
+                RULES.formatted("detect: cross") + "alarms: {close: {collection: near, raise: 'true', for: 60}}");
+        move("truck/1", 0);
+        move("truck/2", 70);
+        move("worker/7", 30);
+        move("truck/2", 900);
+
+        run(70);
+
+        assertThat(events()).containsExactly("worker/7 raised truck/1 -");
+    }
+
+    @Test
+    void shouldRaiseNoAlarmByAMessageAtAGeofenceThatHasLeft() throws Exception {
+        tracker.useRules(RULES.formatted("") + "alarms: {open: {collection: near, raise: \"text == 'open'\"}}");
+        parkWorkerAtTruck();
+        tracker.publish("worker/7", tracker.message("fleet/door", "open"));
+        move("truck/1", 900);
+
+        tracker.publish("worker/7", tracker.message("fleet/door", "closed"));
+        tracker.publish("worker/7", tracker.message("fleet/door", "open"));
+
+        assertThat(tracker.eventTopics()).containsExactly("open/raised", "open/cleared");
+    }
+
+    @Test
+    void shouldFireOnlyTheTimersFromBeforeAGeofenceWasStaleWhenTheTrackerCatchesUp() throws Exception {
+        tracker.useRules(
+                RULES.formatted("detect: [dwell, exit], dwell: 400")
+                        + """
+                alarms:
+                  early: {collection: near, raise: 'true', for: 200}
+                  late: {collection: near, raise: 'true', for: 400}
+                """);
+        move("truck/1", 0);
+        move("worker/7", 30);
+
+        tracker.passWithBacklog(Duration.ofMinutes(10));
+        run(10);
+
+        assertThat(tracker.eventTopics()).containsExactly("early/raised", "near/exit/truck/1", "early/cleared");
+    }
+
+    @Test
+    void shouldReportADwellThatIsLongerThanTheMaximumAgeIfTheGeofenceKeepsReporting() throws Exception {
+        use("detect: dwell, dwell: 400");
+        move("truck/1", 0);
+        move("worker/7", 30);
+        run(200);
+        move("truck/1", 10);
+
+        run(200);
+
+        assertThat(events()).containsExactly("worker/7 dwell truck/1 20.0");
+    }
+
+    @Test
     void shouldReportACrossing() throws Exception {
         use("detect: cross");
         move("truck/1", 0);
