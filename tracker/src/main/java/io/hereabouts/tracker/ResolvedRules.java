@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The rules together with the geofences of their collections, as they apply at one moment. Immutable, except for the
  * positions in {@code moving}.
  *
- * @param collections the resolved collections by name. A collection is missing until it has been resolved
- *     once.
+ * @param collections the resolved collections by name. A collection is missing until it has been resolved once.
  * @param moving the collections with moving geofences, which are not among {@code collections}. Their geofences move
  *     without a new epoch.
  * @param members the entity ids of each silence rule with {@code entities}, by its name. A rule is missing until it has

@@ -47,7 +47,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     private final TrackerMetrics metrics;
     private final RulesFollower stored;
     private final PositionFeed positions;
-    private final CollectionResolver collections;
+    private final RuleResolver resolver;
     private final StreamsSupervisor streams;
     private final TopicFollower forwarder;
     private final Webhooks webhooks;
@@ -78,11 +78,11 @@ public final class Tracker implements HealthCheck, AutoCloseable {
                     config.descriptors(),
                     outcome -> metrics.reloads(outcome).increment()));
             this.positions = started.add(new PositionFeed(config, registry));
-            this.collections = new CollectionResolver(world, positions, config.maxGeofences(), this::isSuperseded);
+            this.resolver = new RuleResolver(world, positions, config.maxGeofences(), this::isSuperseded);
             this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
             this.webhooks = started.add(new Webhooks(
                     new WebhookSettings(config.kafka(), config.topics(), config.names(), config.secrets()), registry));
-            this.streams = started.add(new StreamsSupervisor(config, collections::rules, metrics));
+            this.streams = started.add(new StreamsSupervisor(config, resolver::rules, metrics));
             metrics.gauge("full", () -> full.isPresent() ? 1 : 0);
         } catch (InterruptedException | TimeoutException | RuntimeException e) {
             started.close();
@@ -116,10 +116,10 @@ public final class Tracker implements HealthCheck, AutoCloseable {
 
     private void updateCollections() throws WorldUnavailableException, InterruptedException {
         RulesInUse wanted = stored.current();
-        if (collections.update(wanted.rules(), INTERVAL)) {
+        if (resolver.update(wanted.rules(), INTERVAL)) {
             version = wanted.version().number();
-            metrics.collections(collections::rules, collections::isStale);
-            metrics.alarms(collections::rules);
+            metrics.collections(resolver::rules, resolver::isStale);
+            metrics.alarms(resolver::rules);
             resolved.countDown();
         }
     }
@@ -153,7 +153,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     }
 
     private TrackerStatus status() {
-        List<RuleProblem> problems = Stream.concat(collections.problems().stream(), idleWebhooks.stream())
+        List<RuleProblem> problems = Stream.concat(resolver.problems().stream(), idleWebhooks.stream())
                 .toList();
         return new TrackerStatus(process, version, stored.current().refusal(), full, problems);
     }

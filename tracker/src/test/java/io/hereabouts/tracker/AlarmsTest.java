@@ -112,7 +112,7 @@ class AlarmsTest {
     }
 
     private List<String> problems() {
-        return tracker.collections.problems().stream().map(Object::toString).toList();
+        return tracker.resolver.problems().stream().map(Object::toString).toList();
     }
 
     @Test

@@ -294,7 +294,7 @@ class CollectionEventsTest {
     void shouldNameAPropertyThatNoGeofenceHas() throws Exception {
         tracker.useRules(RULES.replace("[tier]", "[name, teir]"));
 
-        assertThat(tracker.collections.problems())
+        assertThat(tracker.resolver.problems())
                 .map(Object::toString)
                 .containsExactly("collections.customers copies the property 'teir', which none of its geofences has");
     }
@@ -335,7 +335,7 @@ class CollectionEventsTest {
         drive(13.41, 52.5);
 
         assertThat(geofences()).containsExactlyInAnyOrder("site/far", "site/line");
-        assertThat(tracker.collections.problems())
+        assertThat(tracker.resolver.problems())
                 .singleElement()
                 .asString()
                 .endsWith("omits 1 of its entities, such as site/12, because 'distance' has no valid value for it:"
@@ -360,14 +360,14 @@ class CollectionEventsTest {
         drive(13.4, 52.5);
 
         tracker.change(ChangeSet.delete(List.of(EntityId.of("zone/1"))));
-        assertThat(tracker.collections.isStale("customers")).isTrue();
+        assertThat(tracker.resolver.isStale("customers")).isTrue();
         drive(13.4, 52.5);
         assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12");
         drive(13.41, 52.5);
         assertThat(tracker.eventTopics()).containsExactly("customers/exit/site/12");
 
         tracker.addSite("zone/1", zone);
-        assertThat(tracker.collections.isStale("customers")).isFalse();
+        assertThat(tracker.resolver.isStale("customers")).isFalse();
     }
 
     @Test

@@ -28,7 +28,7 @@ class CollectionLimitsTest {
 
     @Test
     void shouldLoadNoCollectionBeyondTheLimitForAllTogether() throws Exception {
-        CollectionResolver resolver = new CollectionResolver(world, moving -> MovingEntities.NONE, 3, rules -> false);
+        RuleResolver resolver = new RuleResolver(world, moving -> MovingEntities.NONE, 3, rules -> false);
         resolver.update(parse("old: " + SITES), Duration.ZERO);
 
         resolver.update(parse("new: " + SITES + ", old: " + SITES.replace("5", "6")), Duration.ZERO);
@@ -42,9 +42,12 @@ class CollectionLimitsTest {
 
     @Test
     void shouldSpendNoTimeOnRulesThatHaveBeenReplaced() throws Exception {
-        CollectionResolver resolver = new CollectionResolver(world, moving -> MovingEntities.NONE, 3, rules -> true);
+        RuleResolver resolver = new RuleResolver(world, moving -> MovingEntities.NONE, 3, rules -> true);
+        RuleSet silence = RuleSet.parse(
+                "silence: {sites: {after: 60, entities: {stages: [{categories: [site]}]}}}", DescriptorLimits.DEFAULT);
 
         assertThat(resolver.update(parse("old: " + SITES), Duration.ZERO)).isFalse();
+        assertThat(resolver.update(silence, Duration.ZERO)).isFalse();
     }
 
     private static RuleSet parse(String collections) throws Exception {

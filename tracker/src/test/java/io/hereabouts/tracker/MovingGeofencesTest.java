@@ -129,12 +129,12 @@ class MovingGeofencesTest {
 
     @Test
     void shouldNotChangeTheRulesWhenAGeofenceMoves() throws Exception {
-        long epoch = tracker.collections.rules().epoch();
+        long epoch = tracker.resolver.rules().epoch();
 
         move("truck/1", 0);
         use("");
 
-        assertThat(tracker.collections.rules().epoch()).isEqualTo(epoch);
+        assertThat(tracker.resolver.rules().epoch()).isEqualTo(epoch);
     }
 
     @Test
@@ -333,14 +333,14 @@ class MovingGeofencesTest {
         assertThat(problems()).contains("omits entities");
 
         run(310);
-        tracker.collections.rules().moving().reindex();
-        assertThat(tracker.collections.rules().moving().collections().get(0).size())
+        tracker.resolver.rules().moving().reindex();
+        assertThat(tracker.resolver.rules().moving().collections().get(0).size())
                 .isZero();
         assertThat(problems()).doesNotContain("omits entities");
     }
 
     private String problems() throws Exception {
         use("");
-        return tracker.collections.problems().toString();
+        return tracker.resolver.problems().toString();
     }
 }

@@ -144,7 +144,7 @@ class SilentMembersTest {
         tracker.useRules(RULES.replace(
                 "{categories: [meter]}", "{references: [zone/gone], categories: [meter], where: {relation: within}}"));
 
-        assertThat(tracker.collections.problems())
+        assertThat(tracker.resolver.problems())
                 .singleElement()
                 .asString()
                 .startsWith("silence.meters cannot be resolved: ");

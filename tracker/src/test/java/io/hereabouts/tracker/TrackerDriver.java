@@ -64,8 +64,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
 
     final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
-    final CollectionResolver collections =
-            new CollectionResolver(world, this::loadPositions, MAX_GEOFENCES, rules -> false);
+    final RuleResolver resolver = new RuleResolver(world, this::loadPositions, MAX_GEOFENCES, rules -> false);
     final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
 
     private final Path directory;
@@ -79,7 +78,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
 
     TrackerDriver(Path directory) throws Exception {
         this.directory = directory;
-        collections.update(document, Duration.ZERO);
+        resolver.update(document, Duration.ZERO);
         this.driver = open(Map.of());
     }
 
@@ -99,7 +98,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
                                 new TrackProcessor(
                                         config,
                                         1,
-                                        collections::rules,
+                                        resolver::rules,
                                         this,
                                         quota,
                                         counters,
@@ -160,17 +159,17 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     /** Lets the tracker read the Kafka topic {@code state} to its end, which moves the moving geofences. */
     void readPositions() throws Exception {
         readStateRecords();
-        collections.rules().moving().onReadToEnd(now);
+        resolver.rules().moving().onReadToEnd(now);
     }
 
     void useRules(String yaml) throws Exception {
         document = RuleSet.parse(yaml, DescriptorLimits.DEFAULT);
-        collections.update(document, Duration.ZERO);
+        resolver.update(document, Duration.ZERO);
     }
 
     void useNoRules() throws Exception {
         document = RuleSet.NONE;
-        collections.update(document, Duration.ZERO);
+        resolver.update(document, Duration.ZERO);
     }
 
     static PhysicalEntity site(String id, String wkt, Map<String, String> properties) {
@@ -183,7 +182,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
 
     void change(ChangeSet changes) throws Exception {
         world.apply(changes);
-        collections.update(document, Duration.ZERO);
+        resolver.update(document, Duration.ZERO);
     }
 
     void addSite(String id, String wkt) throws Exception {
@@ -295,7 +294,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
         List<TestRecord<String, byte[]>> records = read(TOPICS.state());
         for (TestRecord<String, byte[]> record : records) {
             encodedStates.put(record.key(), record.value());
-            applyPosition(collections.rules().moving(), record.key(), record.value());
+            applyPosition(resolver.rules().moving(), record.key(), record.value());
             if (record.value() == null) {
                 states.remove(record.key());
             } else {
