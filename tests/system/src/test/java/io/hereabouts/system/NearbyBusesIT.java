@@ -89,7 +89,12 @@ class NearbyBusesIT {
         cluster = new Cluster(directory, 2);
         austin = PublishedData.require("tracks/austin").resolve("tracks/austin");
         Path rules = Files.writeString(directory.resolve("rules.yaml"), RULES);
-        stack = cluster.startStack(List.of(), "rules.file=" + rules, "positions.max-age=" + MAX_AGE.toSeconds() + "s");
+        // Each partition has a stream thread of its own, and both threads use the same moving geofences.
+        stack = cluster.startStack(
+                List.of(),
+                "rules.file=" + rules,
+                "positions.max-age=" + MAX_AGE.toSeconds() + "s",
+                "tracker.threads=2");
         startTracker();
         gateway = cluster.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
         cluster.add(MqttTestClient.connected(stack.mqttPort(), "office", events))
