@@ -3,6 +3,7 @@ package io.hereabouts.console.rules;
 import static io.hereabouts.edgeapi.security.Permission.ADMINISTER;
 import static io.javalin.http.HandlerType.DELETE;
 import static io.javalin.http.HandlerType.GET;
+import static io.javalin.http.HandlerType.PATCH;
 import static io.javalin.http.HandlerType.PUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -77,7 +78,7 @@ public final class RulesApi implements AutoCloseable {
 
     /** Computes the new text from the newest version. It is called again if another change comes first. */
     private interface Edit {
-        String apply(RulesVersion newest);
+        String apply(RulesVersion newest) throws RefusedRulesException;
     }
 
     private final ConsoleConfig config;
@@ -115,6 +116,7 @@ public final class RulesApi implements AutoCloseable {
         // An editor that validates a file cannot log in.
         routes.addSelfAuthorizing(GET, "/api/rules/schema", request -> schema);
         routes.add(PUT, "/api/rules", ADMINISTER, listingProblems(this::putAll));
+        routes.add(PATCH, "/api/rules", ADMINISTER, listingProblems(this::patch));
         routes.add(PUT, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(this::putOne));
         routes.add(DELETE, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(this::deleteOne));
         new WebhookTestApi(config, store, monitor).addTo(routes);
@@ -185,7 +187,7 @@ public final class RulesApi implements AutoCloseable {
         } catch (InvalidDocumentException e) {
             throw RefusedRulesException.invalid(e);
         }
-        return changeOne(request, "set " + key + "." + name, newest -> {
+        return changeWithoutLines(request, "set " + key + "." + name, newest -> {
             RulesText rules = textOf(newest);
             requireNew(request, rules.has(key, name), key + "." + name + " already exists");
             return rules.with(key, name, rule);
@@ -195,7 +197,7 @@ public final class RulesApi implements AutoCloseable {
     private Applied deleteOne(Request request) throws Exception {
         String key = request.http().pathParam("key");
         String name = request.http().pathParam("name");
-        return changeOne(request, "delete " + key + "." + name, newest -> {
+        return changeWithoutLines(request, "delete " + key + "." + name, newest -> {
             RulesText rules = textOf(newest);
             if (!rules.has(key, name)) {
                 throw new HttpStatusException(404, "there is no rule " + key + "." + name);
@@ -204,7 +206,12 @@ public final class RulesApi implements AutoCloseable {
         });
     }
 
-    private Applied changeOne(Request request, String description, Edit edit) throws Exception {
+    private Applied patch(Request request) throws Exception {
+        RulesPatch patch = RulesPatch.of(request.body(JsonNode.class));
+        return changeWithoutLines(request, patch.toString(), newest -> patch.applyTo(textOf(newest)));
+    }
+
+    private Applied changeWithoutLines(Request request, String description, Edit edit) throws Exception {
         try {
             return change(request, description, edit);
         } catch (RefusedRulesException e) {

@@ -181,6 +181,25 @@ class RulesIT {
     }
 
     @Test
+    void shouldChangeSeveralRulesInOneVersionOrNone() throws Exception {
+        long version = store.set(RULES, "").number();
+        ApiClient editor = ann.with("If-Match", "\"" + version + "\"");
+        String patch = "{'silence': {'vans': {'after': %d}}, 'collections': {'depots': null}}";
+
+        assertThat(editor.expect(400, "PATCH", "rules", patch.formatted(0)).toString())
+                .contains("silence.vans.after");
+        editor.expect(400, "PATCH", "rules", "{'silence': {'vans': 9}}");
+        editor.expect(400, "PATCH", "rules", "[]");
+        editor.expect(200, "PATCH", "rules", patch.formatted(9));
+        editor.expect(412, "PATCH", "rules", patch.formatted(10));
+
+        assertThat(store.newest().number()).isEqualTo(version + 1);
+        assertThat(store.newest().text())
+                .contains("# Our vans", "vans: {after: 9}")
+                .doesNotContain("depots");
+    }
+
+    @Test
     void shouldRefuseInvalidAndCostlyRulesWithTheirLines() throws Exception {
         long version = store.set(RULES, "").number();
         String copy = rules("ann", "get").text();
