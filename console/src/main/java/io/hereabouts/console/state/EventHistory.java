@@ -1,10 +1,13 @@
 package io.hereabouts.console.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.model.text.Timestamps;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -21,6 +24,8 @@ final class EventHistory {
     /** The maximum number of live events, and also of replayed events. */
     static final int CAPACITY = 10_000;
 
+    private static final int MAX_PAYLOAD_LENGTH = 256;
+
     /**
      * An event of the tracker.
      *
@@ -29,8 +34,20 @@ final class EventHistory {
      * @param geofence the entity id of the geofence; null if the event has none
      * @param time the event time, as in RFC 3339
      * @param replayed whether a replayed message has caused the event
+     * @param distance the meters to the entity of a moving geofence
+     * @param reason why the event has occurred, unless a message or a timer has caused it; for example {@code stale}
+     * @param payload the beginning of the event's member {@code payload}, as JSON
      */
-    record Event(String event, String rule, String entity, @Nullable String geofence, String time, boolean replayed) {}
+    record Event(
+            String event,
+            String rule,
+            String entity,
+            @Nullable String geofence,
+            String time,
+            boolean replayed,
+            @Nullable Double distance,
+            @Nullable String reason,
+            @Nullable String payload) {}
 
     private record Entry(long sortTime, long sequence, Event event) {}
 
@@ -60,7 +77,10 @@ final class EventHistory {
                 payload.path("entity").asText(),
                 payload.path("geofence").textValue(),
                 payload.path("time").asText(),
-                payload.path("replayed").asBoolean());
+                payload.path("replayed").asBoolean(),
+                payload.path("distance").isNumber() ? payload.path("distance").doubleValue() : null,
+                payload.path("reason").textValue(),
+                payload.has("payload") ? Excerpt.of(payload.path("payload").toString(), MAX_PAYLOAD_LENGTH) : null);
         long sortTime = event.replayed()
                 ? Math.min(writtenAt, Timestamps.parse(event.time()).orElse(0))
                 : writtenAt;
@@ -71,6 +91,12 @@ final class EventHistory {
         if (ofKind.size() > CAPACITY) {
             newestFirst.remove(ofKind.remove());
         }
+    }
+
+    /** Returns a predicate for one search, which accepts the first {@code count} events of each kind for each rule. */
+    static Predicate<Event> firstOfEachRule(int count) {
+        Map<List<String>, Integer> seen = new HashMap<>();
+        return event -> seen.merge(List.of(event.rule(), event.event()), 1, Integer::sum) <= count;
     }
 
     /** Returns up to {@code limit} events that match the predicate, the newest first. */

@@ -43,7 +43,10 @@ public final class OverviewApi {
             @Nullable String geofence,
             @Nullable String geofenceName,
             String time,
-            boolean replayed) {
+            boolean replayed,
+            @Nullable Double distance,
+            @Nullable String reason,
+            @Nullable String payload) {
 
         private String searchedText() {
             return String.join(
@@ -107,12 +110,16 @@ public final class OverviewApi {
         String id = request.query("entity");
         String rule = request.query("rule");
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        Predicate<EventHistory.Event> isAmongNewest = request.query("perRule").isEmpty()
+                ? event -> true
+                : EventHistory.firstOfEachRule(request.query("perRule", 0, MAX_LIMIT));
         // A text search also matches the names of geofences, which are looked up later, so the limit cannot be applied
         // yet.
         List<EventHistory.Event> candidates = events.find(
                 event -> (id.isEmpty() || id.equals(event.entity()) || id.equals(event.geofence()))
                         && (rule.isEmpty() || rule.equals(event.rule()))
-                        && !state.isAbsent(event.entity()),
+                        && !state.isAbsent(event.entity())
+                        && isAmongNewest.test(event),
                 request.query("q").isBlank() ? limit : Integer.MAX_VALUE);
         List<String> warnings = new ArrayList<>();
         events.outage().ifPresent(cause -> warnings.add("recent events may be missing: " + cause));
@@ -138,7 +145,10 @@ public final class OverviewApi {
                                 .flatMap(id -> names.getOrDefault(id, Optional.empty()))
                                 .orElse(null),
                         each.time(),
-                        each.replayed()))
+                        each.replayed(),
+                        each.distance(),
+                        each.reason(),
+                        each.payload()))
                 .filter(each -> search.test(each.searchedText()))
                 .limit(limit)
                 .toList();

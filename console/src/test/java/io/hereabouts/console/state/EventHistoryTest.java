@@ -43,6 +43,30 @@ class EventHistoryTest {
         assertThat(history.find(event -> true, 9)).extracting(Event::rule).containsExactly("speeding", "schools");
     }
 
+    @Test
+    void shouldFindTheEventsOfAQuietRuleBehindThoseOfABusyRule() {
+        history.add(event("quiet", "2026-05-04T10:15:00Z").put("rule", "garages"), NOW);
+        for (int i = 0; i < 5; i++) {
+            history.add(event("bus/" + i, "2026-05-04T10:15:00Z").put("rule", "stops"), NOW);
+        }
+
+        assertThat(history.find(EventHistory.firstOfEachRule(2), 3))
+                .extracting(Event::entity)
+                .containsExactly("bus/4", "bus/3", "quiet");
+    }
+
+    @Test
+    void shouldKeepTheDetailsOfAnEventButOnlyTheBeginningOfItsPayload() {
+        ObjectNode exit =
+                event("van/7", "2026-05-04T10:15:00Z").put("distance", 33.5).put("reason", "stale");
+        exit.putObject("payload").put("note", "x".repeat(4_000));
+        history.add(exit, NOW);
+
+        assertThat(history.find(event -> true, 1))
+                .extracting(Event::distance, Event::reason, Event::payload)
+                .containsExactly(tuple(33.5, "stale", "{\"note\":\"" + "x".repeat(247) + "…"));
+    }
+
     private static ObjectNode event(String entity, String time) {
         return JsonNodeFactory.instance
                 .objectNode()
