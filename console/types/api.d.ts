@@ -44,9 +44,15 @@ export type Overview = Schemas['Overview'];
 export type Payload = Schemas['Payload'];
 export type Problem = Schemas['Error'];
 export type RecentEvents = Schemas['Events'];
+export type RuleGuess = Schemas['RuleGuess'];
+export type RulePreview = Schemas['RulePreview'];
+export type RulesStatus = Schemas['RulesStatus'];
+export type SampleMessage = Schemas['SampleMessage'];
 export type Session = Schemas['Session'];
 export type StateFeature = Schemas['StateFeature'];
 export type UploadProgress = Schemas['UploadProgress'];
+export type WebhookStatus = Schemas['WebhookStatus'];
+export type WebhookTest = Schemas['WebhookTest'];
 
 /** An entity of the world model. Unlike other Features, it always has an id. */
 export type Entity = Schemas['Feature'] & { id: string };

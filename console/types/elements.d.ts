@@ -71,6 +71,7 @@ interface Controls {
     'now-silent': HTMLInputElement;
     previous: HTMLButtonElement;
     qos: HTMLSelectElement;
+    'rules-search': HTMLInputElement;
     search: HTMLInputElement;
     topic: HTMLInputElement;
     watch: HTMLButtonElement;

@@ -65,6 +65,15 @@ describe('the rows of events.js', () => {
 
     it('should show the name of the geofence, or else its id', () => {
         assert.match(eventRow(event).textContent, /bus\/7 · Depot/);
+        const detailed = { ...event, distance: 33.4, reason: 'stale', payload: '{"speed": 57, "ts": 1798694526}' };
+        assert.match(
+            eventRow(detailed).textContent,
+            /the other position is too old · 33\sm apart · speed 57 · ts 1798694526/,
+        );
+        assert.match(
+            eventRow({ ...event, event: 'raised', rule: 'full', payload: '{"cut…' }).textContent,
+            /full.*{"cut…/,
+        );
         assert.match(eventRow({ ...event, geofenceName: null }).textContent, /bus\/7 · site\/1/);
     });
 

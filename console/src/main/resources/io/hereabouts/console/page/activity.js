@@ -55,7 +55,7 @@ function status(latest, events, open) {
     if (!latest) return [];
     /** @param {string} id */
     const nameOf = (id) => events.find(({ geofence }) => geofence === id)?.geofenceName ?? id;
-    const { lastHeard, fixTime, accuracy, silent, geofences } = latest.properties;
+    const { lastHeard, fixTime, accuracy, silent, alarms, geofences } = latest.properties;
     /**
      * @param {string} name
      * @param {...Child} value
@@ -64,6 +64,18 @@ function status(latest, events, open) {
     const duration = lastHeard ? ` for ${age(lastHeard)}` : '';
     return [
         silent.length > 0 && h('p.error', `Silent${duration}, by the rule ${silent.join(', ')}.`),
+        alarms
+            ?.slice(0, MAX_INSIDE)
+            .map(({ rule, geofence, since }) =>
+                h(
+                    'p.error',
+                    'The alarm ',
+                    h('b', rule),
+                    ' is raised',
+                    geofence && ` in ${nameOf(geofence)}`,
+                    ` since ${moment(since)}.`,
+                ),
+            ),
         h(
             'dl.pairs',
             line('Last heard', lastHeard ? moment(lastHeard) : 'never'),

@@ -129,6 +129,21 @@ function patchElement(old, element) {
 export const closer = (ariaLabel, onclick) => h('button.quiet', { ariaLabel, title: ariaLabel, onclick }, '×');
 
 /**
+ * Returns a button that does not submit its form.
+ *
+ * @param {'button' | `button.${string}`} selector
+ * @param {string} label
+ * @param {() => unknown} onclick
+ */
+export const button = (selector, label, onclick) => h(selector, { type: 'button', onclick }, label);
+
+/**
+ * @param {string} what
+ * @param {() => unknown} onclick
+ */
+export const remover = (what, onclick) => Object.assign(closer(`Remove ${what}`, onclick), { type: 'button' });
+
+/**
  * Returns a definition list for `[name, value]` entries. Entries whose value is null or undefined are omitted.
  *
  * @param {unknown[][]} entries

@@ -3,7 +3,8 @@
 import { documentOf, entityPath, request, session, statusOf } from './api.js';
 import { attributesOf, splitProperties, suggestedId } from './attributes.js';
 import { categories, suggestCategories } from './categories.js';
-import { $, closer, fill, focused, h } from './dom.js';
+import { confirmed, mayDiscard } from './dialogs.js';
+import { $, button, fill, focused, h, remover } from './dom.js';
 import { fit, map } from './map.js';
 import { picker } from './picker.js';
 import { shape } from './shape.js';
@@ -56,59 +57,12 @@ let lastCategory = '';
 
 /** @param {string} name */
 const field = (name) => /** @type {HTMLInputElement} */ (form.elements.namedItem(name));
-/**
- * @param {'button' | `button.${string}`} selector
- * @param {string} label
- * @param {() => unknown} onclick
- */
-const button = (selector, label, onclick) => h(selector, { type: 'button', onclick }, label);
-/**
- * @param {string} what
- * @param {() => unknown} onclick
- */
-const remover = (what, onclick) => Object.assign(closer(`Remove ${what}`, onclick), { type: 'button' });
 const isUnsaved = () => draft.isEdited || shape.isChanged();
 
 /** Returns the form's categories, including one that the user has typed but not yet confirmed with Enter. */
 const chosenCategories = () => [...new Set([...draft.categories, field('category').value.trim()])].filter(Boolean);
 
-/**
- * Asks a question in a modal dialog. The promise resolves to true if the user presses the button labeled `action`.
- *
- * @param {string} question
- * @param {string} consequence
- * @param {string} action
- * @returns {Promise<boolean>}
- */
-function confirmed(question, consequence, action) {
-    /**
-     * @param {'button' | 'button.danger'} selector
-     * @param {string} label
-     * @param {string} value
-     * @returns {HTMLButtonElement}
-     */
-    const choice = (selector, label, value) => button(selector, label, () => dialog.close(value));
-    const dialog = h(
-        'dialog.card.question',
-        { ariaLabel: question, onkeydown: (event) => event.stopPropagation() },
-        h(
-            'div.stack',
-            h('h2', question),
-            h('p', consequence),
-            h('div.chips', choice('button', 'Keep', ''), choice('button.danger', action, action)),
-        ),
-    );
-    document.body.append(dialog);
-    dialog.showModal();
-    return new Promise((resolve) => {
-        dialog.onclose = () => {
-            dialog.remove();
-            resolve(dialog.returnValue === action);
-        };
-    });
-}
-
-const mayClose = async () => !isUnsaved() || confirmed('Discard your changes?', 'They are not saved.', 'Discard');
+const mayClose = async () => !isUnsaved() || mayDiscard();
 
 function close() {
     draft = inputOf();

@@ -1,7 +1,9 @@
 // Events, both those of the tracker and those of a subscription, with their list rows and badges.
 
 import { h } from './dom.js';
+import { payloadSummary } from './overview.js';
 import { age, clock } from './time.js';
+import { number, parseForeign } from './values.js';
 
 /** @import { Message, TrackerEvent } from '#api' */
 
@@ -10,6 +12,16 @@ import { age, clock } from './time.js';
 /** The badge color of each event. This is a Map, because a publisher could send an event name such as `constructor`. */
 const TONES = new Map(
     Object.entries({ enter: 'good', resumed: 'good', cleared: 'good', exit: 'warn', silent: 'bad', raised: 'bad' }),
+);
+
+/** The words for each `reason` of an event. */
+const REASONS = new Map(
+    Object.entries({
+        changed: 'the site or the rule has changed',
+        removed: 'the site or the rule was removed',
+        stale: 'the other position is too old',
+        left: 'has left the geofence',
+    }),
 );
 
 /**
@@ -21,25 +33,53 @@ const TONES = new Map(
 export const eventBadge = (text) => h(`span.badge.${TONES.get(text.split(' ')[0]) ?? 'plain'}`, text.slice(0, 24));
 
 /**
+ * Returns the fields of an event's payload as one line.
+ *
+ * @param {string} entity
+ * @param {string} json
+ */
+function payloadLine(entity, json) {
+    try {
+        return payloadSummary(entity, { encoding: 'json', payload: parseForeign(json) });
+    } catch {
+        // The server has shortened the payload, so it is no longer JSON.
+        return json;
+    }
+}
+
+/**
  * Returns a clickable list row for an `Event` of the HTTP API.
  *
  * @param {TrackerEvent} event
  * @param {() => unknown} onclick
  */
-export const eventRow = ({ event, rule, entity, geofence, geofenceName, time, replayed }, onclick) =>
-    h(
+export function eventRow(
+    { event, rule, entity, geofence, geofenceName, time, replayed, distance, reason, payload },
+    onclick,
+) {
+    const details = [
+        reason && (REASONS.get(reason) ?? reason),
+        distance != null && `${number(Math.round(distance))}\u00a0m apart`,
+        payload && payloadLine(entity, payload),
+    ].filter(Boolean);
+    return h(
         'button.item.event',
-        { onclick, title: [entity, event, geofence, clock(time)].filter(Boolean).join(' · ') },
+        { onclick, title: [entity, event, geofence, rule, ...details, clock(time)].filter(Boolean).join(' · ') },
         eventBadge(event),
         h(
             'span',
-            h('b', entity),
-            ['raised', 'cleared'].includes(event) && ` · ${rule}`,
-            geofence && ` · ${geofenceName ?? geofence}`,
+            h(
+                'span',
+                h('b', entity),
+                ['raised', 'cleared'].includes(event) && ` · ${rule}`,
+                geofence && ` · ${geofenceName ?? geofence}`,
+            ),
+            details.length > 0 && h('span.hint', details.join(' · ')),
         ),
         replayed && h('span.badge.plain', 'replayed'),
         h('time.hint', age(time)),
     );
+}
 
 /**
  * Returns the events of a subscription's messages in their order. It omits `inside`, which reports no change.

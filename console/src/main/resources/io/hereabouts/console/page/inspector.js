@@ -2,6 +2,7 @@
 // the browser's Back button closes the card.
 
 import { activity, stateOf } from './activity.js';
+import { alertsOf } from './alerts.js';
 import { getEntity, latest, poll, session, statusOf } from './api.js';
 import { choices } from './choices.js';
 import { $, closer, fill, focused, h, pairs } from './dom.js';
@@ -146,6 +147,7 @@ async function render(signal, { id, at, zoom, entities = [] }) {
         ? { id, entity, follow: followButton(), ...activity(id, entity, (other) => inspect({ id: other, zoom: true })) }
         : null;
     const name = entity?.name;
+    const alerts = alertsOf(entity);
     const others = [
         ...entities.filter((each) => each.id !== id),
         ...(id && at ? [{ id: undefined, name: 'This place', category: at.join(', ') }] : []),
@@ -157,8 +159,9 @@ async function render(signal, { id, at, zoom, entities = [] }) {
             'div.chips',
             entity?.categories.map((category) => h('span.chip', category)),
         ),
-        h('div.chips', card?.follow, entity && editButton(entity.id)),
+        h('div.chips', card?.follow, entity && editButton(entity.id), alerts?.button),
         card?.element,
+        alerts?.list,
         pairs(Object.entries(entity?.properties ?? {})),
         publisher(id, fix ? lonLat(fix) : entity?.geometry ? null : at),
         others.length > 0 &&

@@ -38,7 +38,7 @@ async function start() {
             !session.authenticated ? login() : request('DELETE', 'session').finally(() => location.reload()),
     });
     await Promise.all(
-        ['now', 'world', 'import', 'builder', 'live', 'operations'].map((view) => import(`./${view}.js`)),
+        ['now', 'world', 'import', 'builder', 'live', 'rules', 'operations'].map((view) => import(`./${view}.js`)),
     );
     nav.hidden = false;
 }

@@ -61,7 +61,7 @@ function viewport() {
 
 /** @param {StateFeature} entity */
 function row({ id, properties }) {
-    const { name, fixTime, silent, payloads } = properties;
+    const { name, fixTime, silent, alarms, payloads } = properties;
     const newest = payloads?.at(-1);
     const time = timeOf(properties);
     return h(
@@ -74,6 +74,7 @@ function row({ id, properties }) {
             h('span.hint', newest && payloadSummary(id, newest)),
         ),
         silent.length > 0 && h('span.badge.bad', 'silent'),
+        Boolean(alarms?.length) && h('span.badge.bad', { title: alarms?.map(({ rule }) => rule).join(', ') }, 'alarm'),
         h('time.hint', { title: clock(time) }, age(time)),
     );
 }
@@ -83,6 +84,8 @@ const nothingYet = () =>
         'div.empty.stack',
         h('p', 'No entity has published yet. Vehicles and sensors appear here as soon as one does. Try:'),
         h('code', `hereabouts pub -t fleet/7 --entity van/7 --location 'POINT (13.41 52.5)' -m '{"speed": 57}'`),
+        session.permissions.administer &&
+            h('p', `Or let a device publish to ${session.mqtt.host}:${session.mqtt.port}, and set it up here.`),
         session.permissions.writeWorld && h('p', 'To add your own places, drop a CSV or GeoJSON file on this page.'),
     );
 
@@ -131,7 +134,7 @@ const isAimingAtEvent = () =>
 function renderEvents({ events, warnings }) {
     const hint = $('now-search').value
         ? 'No recent event matches the search.'
-        : 'No events yet. Geofence collections and silence rules cause events.';
+        : 'No events yet. Rules cause events, such as an arrival at a site.';
     patch(
         $('now-events'),
         warnings.map((warning) => h('p.warning', warning)),

@@ -25,14 +25,17 @@ export function bboxParameter([west, south, east, north]) {
  * them.
  *
  * @param {string} id
- * @param {Payload} payload
+ * @param {Pick<Payload, 'encoding' | 'payload'>} payload
  */
 export const payloadSummary = (id, payload) =>
     fieldsOf(payload)
         .filter(([field, value]) => !(/id$/i.test(field) && id.endsWith(`${value}`)))
         .filter(([, value]) => !/^\d{4}-\d\d-\d\dT/.test(`${value}`))
         .slice(0, 6)
-        .map(([field, value]) => `${field} ${typeof value === 'number' ? +value.toPrecision(7) : value}`)
+        .map(
+            ([field, value]) =>
+                `${field} ${typeof value === 'number' && !Number.isInteger(value) ? +value.toPrecision(7) : value}`,
+        )
         .join(' · ');
 
 /**

@@ -123,16 +123,21 @@ export const entityHint = ({ id, name, categories, matched }) =>
  *
  * @param {string} q
  * @param {AbortSignal} signal
+ * @param {(entity: FoundEntity) => string} [valueOf] returns the value of an entity's suggestion; its id by default
  * @returns {Promise<Suggestions>}
  */
-export async function suggestEntities(q, signal) {
+export async function suggestEntities(q, signal, valueOf) {
     if (!q) return { note: 'Type a name, an id or the value of a property.' };
     // The next keystroke aborts the signal, so only a pause in typing causes a request.
     await new Promise((resolve) => setTimeout(resolve, 150));
     const { total, entities } = await get('entities', { q, limit: MAX_ENTITIES }, signal);
     const more = total - entities.length;
     return {
-        options: entities.map((entity) => ({ value: entity.id, label: entity.name, hint: entityHint(entity) })),
+        options: entities.map((entity) => ({
+            value: valueOf?.(entity) ?? entity.id,
+            label: entity.name ?? (valueOf && entity.id),
+            hint: entityHint(entity),
+        })),
         note: total === 0 ? 'No entity matches.' : more > 0 && `Keep typing to find one of ${number(more)} more.`,
     };
 }

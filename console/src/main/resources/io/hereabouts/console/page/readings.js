@@ -53,7 +53,7 @@ function flatten(value, path) {
 /**
  * Returns the fields of a `Payload` of the HTTP API as `[path, value]` pairs.
  *
- * @param {Payload} payload
+ * @param {Pick<Payload, 'encoding' | 'payload'>} payload
  * @returns {Field[]}
  */
 export function fieldsOf({ encoding, payload }) {

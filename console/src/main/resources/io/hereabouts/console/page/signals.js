@@ -38,3 +38,13 @@ export const worldWritten = new Signal();
  * @type {Signal<Place>}
  */
 export const mapClicked = new Signal();
+
+/** The page has read the rules or their status. */
+export const rulesLoaded = new Signal();
+
+/**
+ * The user has changed the rules. The value is a sentence that says what was saved.
+ *
+ * @type {Signal<string>}
+ */
+export const rulesSaved = new Signal();

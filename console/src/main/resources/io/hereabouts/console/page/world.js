@@ -60,7 +60,7 @@ async function zoomTo(category) {
 
 /** Zooms to the largest cluster of entities, unless the map has already been positioned. */
 async function showFirstView() {
-    const isWanted = () => world?.bbox && !isPlaced() && state.view !== 'operations';
+    const isWanted = () => world?.bbox && !isPlaced() && !['rules', 'operations'].includes(state.view);
     if (!isWanted()) return;
     const { clusters } = await get('world/clusters');
     if (clusters.length && isWanted()) fitDegrees(clusters[0].core);

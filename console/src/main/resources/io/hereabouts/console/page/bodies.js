@@ -1,0 +1,58 @@
+// The body templates with which a webhook posts a message to a chat service. Each shows the message as plain text, so
+// that a device cannot add a link or a mention.
+
+import { isSame, valueAt } from './ruleset.js';
+
+export const DEFAULT_MESSAGE = '{{entity}}: {{event}} {{geofence}} {{rule}}';
+
+/**
+ * @typedef {object} Preset
+ * @property {string} title
+ * @property {(text: string) => unknown} body returns the template for a message
+ * @property {string} path where a webhook with that template has the message
+ */
+
+/** @type {Record<string, Preset>} */
+export const PRESETS = {
+    slack: {
+        title: 'Slack',
+        body: (text) => ({
+            text: 'An event of Hereabouts',
+            blocks: [{ type: 'section', text: { type: 'plain_text', text } }],
+        }),
+        path: 'body.blocks.0.text.text',
+    },
+    teams: {
+        title: 'Microsoft Teams',
+        body: (text) => ({
+            type: 'message',
+            attachments: [
+                {
+                    contentType: 'application/vnd.microsoft.card.adaptive',
+                    content: {
+                        type: 'AdaptiveCard',
+                        version: '1.4',
+                        body: [{ type: 'RichTextBlock', inlines: [{ type: 'TextRun', text }] }],
+                    },
+                },
+            ],
+        }),
+        path: 'body.attachments.0.content.body.0.inlines.0.text',
+    },
+    ntfy: { title: 'ntfy, as plain text', body: (text) => text, path: 'body' },
+};
+
+/**
+ * Returns the preset and the message of a webhook. The format is `json` for a webhook that posts the event as it is.
+ * The result is null for a template that no preset can write.
+ *
+ * @param {import('./ruleset.js').Keys} webhook
+ */
+export function bodyOf(webhook) {
+    if (webhook.body == null) return { format: 'json', message: DEFAULT_MESSAGE };
+    for (const [format, { body, path }] of Object.entries(PRESETS)) {
+        const message = valueAt(webhook, path);
+        if (typeof message === 'string' && isSame(body(message), webhook.body)) return { format, message };
+    }
+    return null;
+}

@@ -1,0 +1,85 @@
+// Modal dialogs: questions, and forms that ask before they discard the user's input.
+
+import { button, closer, h } from './dom.js';
+
+/** @import { Child } from '#elements' */
+
+/**
+ * Shows a dialog, and removes it when it has closed. The promise resolves to the dialog's return value.
+ *
+ * @param {HTMLDialogElement} dialog
+ * @returns {Promise<string>}
+ */
+function show(dialog) {
+    // Otherwise Escape would also close the card or end the tool behind the dialog.
+    dialog.addEventListener('keydown', (event) => event.stopPropagation());
+    document.body.append(dialog);
+    dialog.showModal();
+    return new Promise((resolve) => {
+        dialog.onclose = () => {
+            dialog.remove();
+            resolve(dialog.returnValue);
+        };
+    });
+}
+
+/**
+ * Asks a question. The promise resolves to true if the user presses the button labeled `action`.
+ *
+ * @param {string} question
+ * @param {string} consequence
+ * @param {string} action
+ */
+export async function confirmed(question, consequence, action) {
+    /**
+     * @param {'button' | 'button.danger'} selector
+     * @param {string} label
+     * @param {string} value
+     * @returns {HTMLButtonElement}
+     */
+    const choice = (selector, label, value) => button(selector, label, () => dialog.close(value));
+    const dialog = h(
+        'dialog.card.question',
+        { ariaLabel: question },
+        h(
+            'div.stack',
+            h('h2', question),
+            h('p', consequence),
+            h('div.chips', choice('button', 'Keep', ''), choice('button.danger', action, action)),
+        ),
+    );
+    return (await show(dialog)) === action;
+}
+
+export const mayDiscard = () => confirmed('Discard your changes?', 'They are not saved.', 'Discard');
+
+/**
+ * Opens a dialog with a title. Returns the functions `close`, and `cancel`, which first asks if there is unsaved input.
+ *
+ * @param {string} title
+ * @param {Child} content
+ * @param {() => boolean} [isUnsaved]
+ */
+export function sheet(title, content, isUnsaved = () => false) {
+    const close = () => dialog.close();
+    const cancel = async () => (!isUnsaved() || (await mayDiscard())) && close();
+    /** @param {Event} event */
+    const intercept = (event) => {
+        event.preventDefault();
+        cancel();
+    };
+    /** @param {Event} event */
+    const warn = (event) => isUnsaved() && event.preventDefault();
+    /** @type {HTMLDialogElement} */
+    const dialog = h(
+        'dialog.card.sheet',
+        // A browser lets a page refuse the cancel event only once in a row, so Escape is handled as a key.
+        { ariaLabel: title, onkeydown: (event) => (event.key === 'Escape' ? intercept(event) : undefined) },
+        h('div.row', h('h2', title), closer('Close', cancel)),
+        content,
+    );
+    dialog.oncancel = intercept;
+    addEventListener('beforeunload', warn);
+    show(dialog).then(() => removeEventListener('beforeunload', warn));
+    return { close, cancel };
+}

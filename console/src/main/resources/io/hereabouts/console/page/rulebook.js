@@ -1,0 +1,89 @@
+// The page's copy of the stored rules, and the requests that read and change them.
+
+import { documentOf, get, request, settled } from './api.js';
+import { conflictIn, patchOf, rulesOf } from './ruleset.js';
+import { rulesLoaded, rulesSaved } from './signals.js';
+
+/** @import { RulesStatus } from '#api' */
+/** @import { Change, Keys, Rule } from './ruleset.js' */
+
+/**
+ * The rules as they were last read. Each of `version` and `status` is null until it has been read.
+ *
+ * @type {{version: number | null, rules: Rule[], status: RulesStatus | null}}
+ */
+export const book = { version: null, rules: [], status: null };
+
+/** Thrown instead of saving a rule that is no longer as the user has seen it. */
+export class Conflict extends Error {
+    /** @param {Change} change */
+    constructor(change) {
+        const { name, before } = change;
+        super(before ? `Somebody has changed or deleted ${name} meanwhile.` : `The rule ${name} exists already.`);
+        this.change = change;
+    }
+}
+
+/** Returns false while a file owns the rules. */
+export const isEditable = () => !book.status?.file;
+
+/** @param {Rule} rule */
+export const problemsOf = (rule) =>
+    book.status?.problems.filter(({ key, name }) => key === rule.key && name === rule.name) ?? [];
+
+/**
+ * Returns the status of a webhook, or undefined for any other rule.
+ *
+ * @param {Rule} rule
+ */
+export const deliveryOf = ({ key, name }) =>
+    key === 'webhooks' ? book.status?.webhooks.find((each) => each.name === name) : undefined;
+
+/** @param {Response} response */
+export const versionOf = (response) => Number(response.headers.get('ETag')?.replace(/\D/g, ''));
+
+/** @param {number} version */
+export const ifMatch = (version) => ({ 'If-Match': `"${version}"` });
+
+async function readRules() {
+    const response = await request('GET', 'rules', undefined, null, { Accept: 'application/json' });
+    const read = { version: versionOf(response), rules: rulesOf(/** @type {Keys} */ (await documentOf(response))) };
+    Object.assign(book, read);
+    return read;
+}
+
+/** Reads the status, and the rules if they have changed. A failure of the status does not hide the rules. */
+export async function loadRules() {
+    const { value: status, error } = await settled(get('rules/status'));
+    book.status = status ?? book.status;
+    if (status?.version !== book.version) await readRules();
+    rulesLoaded.emit();
+    if (error) throw error;
+}
+
+/**
+ * Reads the rules again after the user has changed them, and tells the views.
+ *
+ * @param {string} outcome a sentence for the user
+ */
+export async function announce(outcome) {
+    // The change is stored even if this fails, and the views report that failure themselves.
+    await settled(loadRules());
+    // The delay lets a dialog close first, because screen readers ignore the page behind it.
+    setTimeout(() => rulesSaved.emit(outcome));
+}
+
+/**
+ * Stores all changes in one version, or none of them. Other users may have changed other rules since the user has seen
+ * them. If they have changed one of these rules, the promise is rejected with a Conflict.
+ *
+ * @param {Change[]} changes
+ * @param {string} outcome a sentence that tells the user about the success
+ */
+export async function saveRules(changes, outcome) {
+    const { version, rules } = await readRules();
+    const conflict = conflictIn(rules, changes);
+    if (conflict) throw new Conflict(conflict);
+    await request('PATCH', 'rules', patchOf(changes), null, ifMatch(version));
+    await announce(outcome);
+}

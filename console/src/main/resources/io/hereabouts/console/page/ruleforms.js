@@ -1,0 +1,405 @@
+// The forms for the common kinds of rule: their fields, and the conversion between a rule and the texts in the fields.
+// A form changes only the keys whose fields the user has changed, so it keeps everything that it does not know.
+
+import { bodyOf, PRESETS } from './bodies.js';
+import { isMapping, stagesOf, valueAt } from './ruleset.js';
+
+/** @import { Keys, Rule } from './ruleset.js' */
+
+/**
+ * The text of each field by name. A field that cannot show the rule's value is absent.
+ *
+ * @typedef {Record<string, string>} Values
+ */
+
+/**
+ * @typedef {object} Field
+ * @property {string} name the path of the key in the rule, unless `path` gives it
+ * @property {string} [path]
+ * @property {string} label
+ * @property {keyof typeof TYPES} [type] `text` by default
+ * @property {string} [hint]
+ * @property {string} [example]
+ * @property {string} [placeholder] the value that applies if the field is empty
+ * @property {string} [absent] the text for a rule without the key; empty by default
+ * @property {Record<string, string>} [options] the labels of the values to choose from
+ * @property {boolean} [isRequired]
+ * @property {string} [unless] a field that can be filled in instead of this required field
+ * @property {boolean} [isRare] whether the field is under "More options"
+ * @property {(values: Values) => boolean} [when] whether the field applies; otherwise it is hidden, and counts as empty
+ */
+
+/**
+ * @typedef {object} Form
+ * @property {string} key the key of the document under which the rule is stored
+ * @property {string} title
+ * @property {string} example
+ * @property {string} [name] the suggested name of a new rule; absent if the rule is named by its topic pattern
+ * @property {Keys} [keys] what a new rule begins with
+ * @property {Field[]} fields
+ */
+
+/**
+ * @typedef {object} Type
+ * @property {(value: unknown, name: string) => string | undefined} read returns undefined if no text can show the value
+ * @property {(text: string, values: Values) => unknown} write
+ */
+
+/** @param {unknown} value */
+const scalar = (value) => (typeof value === 'object' ? undefined : String(value));
+/** @param {unknown} value */
+const joined = (value) => (Array.isArray(value) ? value.join(', ') : scalar(value));
+/** @param {string} text */
+export const itemsOf = (text) => text.split(/\s*,\s*/).filter(Boolean);
+
+/** @satisfies {Record<string, Type>} */
+const TYPES = {
+    text: { read: scalar, write: (text) => text },
+    // A text that is no number stays a text, which the server reads as an expression or refuses.
+    number: { read: scalar, write: (text) => (/^\d{1,15}(\.\d+)?$/.test(text) ? Number(text) : text) },
+    list: { read: joined, write: itemsOf },
+    events: { read: joined, write: (text) => text },
+    collection: { read: scalar, write: (text) => text },
+    stages: {
+        read: (value) => (stagesOf(value) ? JSON.stringify(stagesOf(value)) : undefined),
+        write: (text) => ({ stages: JSON.parse(text) }),
+    },
+    body: {
+        read: (body, name) => bodyOf({ body })?.[name === 'format' ? 'format' : 'message'],
+        write: (_, { format, message }) => PRESETS[format]?.body(message),
+    },
+};
+
+/** @type {Field} */
+const TOPIC = { name: 'topic', label: 'Only messages on this topic filter', placeholder: '#' };
+
+/**
+ * @param {Record<string, string>} options
+ * @returns {Field[]}
+ */
+const eventFields = (options) => [
+    { name: 'detect', label: 'Report when an entity', type: 'events', options, absent: 'enter,exit', isRequired: true },
+    {
+        name: 'dwell',
+        label: 'Seconds that count as a stay',
+        type: 'number',
+        example: '300',
+        isRequired: true,
+        when: ({ detect = '' }) => detect.includes('dwell'),
+    },
+];
+
+/** @type {Field[]} */
+const COLLECTION_DETAILS = [
+    {
+        name: 'payload',
+        label: 'Fields of the message to copy into events',
+        type: 'list',
+        example: 'speed, driver',
+        isRare: true,
+    },
+    {
+        name: 'hysteresis',
+        label: 'Meters outside before an exit',
+        type: 'number',
+        placeholder: '20',
+        hint: 'This margin absorbs GPS noise.',
+        isRare: true,
+    },
+];
+
+const FORMATS = {
+    json: 'A URL of my own, as JSON',
+    ...Object.fromEntries(Object.entries(PRESETS).map(([format, { title }]) => [format, title])),
+};
+
+/** @param {Values} values */
+const isChat = ({ format }) => format in PRESETS;
+
+/** @type {Field} */
+const FORMAT = { name: 'format', path: 'body', label: 'Send to', type: 'body', options: FORMATS, absent: 'json' };
+
+/** @type {Field[]} */
+const RECEIVER = [
+    { name: 'url', label: 'URL', example: 'https://example.org/hook', isRequired: true, unless: 'url-file' },
+    {
+        name: 'url-file',
+        label: 'Or a file that contains the URL',
+        hint:
+            'The URL of a chat channel is a secret, and every administrator can read the rules. ' +
+            "To keep it out of them, put it into a file in the trackers' webhooks.secrets-directory.",
+    },
+    {
+        name: 'message',
+        path: 'body',
+        label: 'Message',
+        type: 'body',
+        absent: bodyOf({})?.message,
+        hint: 'You can also use {{time}}, {{distance}} and fields such as {{payload.speed}}.',
+        isRequired: true,
+        when: isChat,
+    },
+];
+
+/**
+ * The fields with which the form of a rule adds a webhook for the events of that rule.
+ *
+ * @type {Field[]}
+ */
+export const SENDING = [
+    { ...FORMAT, options: { '': 'Only this console and MQTT subscribers', ...FORMATS }, absent: '' },
+    ...RECEIVER.map((field) => ({
+        ...field,
+        when: field.name === 'url' ? (/** @type {Values} */ { format }) => format !== '' : isChat,
+    })),
+];
+
+/** @satisfies {Record<string, Form>} */
+export const FORMS = {
+    sites: {
+        key: 'collections',
+        title: 'Arrivals at sites',
+        example: 'A van arrives at a depot, or leaves a customer.',
+        name: 'arrivals',
+        fields: [
+            { name: 'geofences', label: 'Sites', type: 'stages', isRequired: true },
+            ...eventFields({ enter: 'arrives', exit: 'leaves', dwell: 'stays', cross: 'passes through' }),
+            {
+                name: 'distance',
+                label: 'Meters around each site',
+                type: 'number',
+                placeholder: '0',
+                hint: 'A site that is a point or a line needs more than 0.',
+            },
+            { ...TOPIC, isRare: true },
+            {
+                name: 'properties',
+                label: 'Properties of the site to copy into events',
+                type: 'list',
+                example: 'name',
+                isRare: true,
+            },
+            ...COLLECTION_DETAILS,
+        ],
+    },
+    alarm: {
+        key: 'alarms',
+        title: 'Alarm on a value',
+        example: 'A garage is nearly full, or a van is too fast.',
+        name: 'alarm',
+        fields: [
+            { name: 'raise', label: 'Raise when', example: 'payload.free < 5', isRequired: true },
+            {
+                name: 'clear',
+                label: 'Clear when',
+                example: 'payload.free > 10',
+                hint: 'Leave a gap, so that a value near the threshold does not raise the alarm again and again.',
+            },
+            TOPIC,
+            { name: 'for', label: 'Seconds to wait before raising', type: 'number', placeholder: '0' },
+            { name: 'collection', label: 'Where', type: 'collection' },
+        ],
+    },
+    silence: {
+        key: 'silence',
+        title: 'Silent devices',
+        example: 'A meter has sent nothing for 15 minutes.',
+        name: 'silence',
+        fields: [
+            { name: 'after', label: 'Seconds without a message', type: 'number', example: '900', isRequired: true },
+            TOPIC,
+            {
+                name: 'entities',
+                label: 'Only these entities',
+                type: 'stages',
+                hint: 'These are watched even if they have never published. Leave it empty for all that have.',
+            },
+        ],
+    },
+    near: {
+        key: 'collections',
+        title: 'Things near each other',
+        example: 'A worker is within 50 m of a truck.',
+        name: 'nearby',
+        keys: { geofences: { moving: '' } },
+        fields: [
+            {
+                name: 'geofences.moving',
+                label: 'Near these entities',
+                example: 'truck/*',
+                hint: 'An entity id, or the beginning of ids followed by *.',
+                isRequired: true,
+            },
+            {
+                name: 'distance',
+                label: 'Meters that count as near',
+                type: 'number',
+                example: '50',
+                isRequired: true,
+            },
+            TOPIC,
+            ...eventFields({ enter: 'comes near', exit: 'moves away', dwell: 'stays near' }),
+            ...COLLECTION_DETAILS,
+        ],
+    },
+    device: {
+        key: 'publish',
+        title: 'Device rule',
+        example: "Read the id and the position from a device's own messages.",
+        fields: [
+            { name: 'topic', label: 'Topic pattern', example: 'gps/{device}', isRequired: true },
+            {
+                name: 'entity',
+                label: 'Entity id',
+                example: 'van/{device}',
+                hint: 'Use a {name} of the topic pattern, or a field of the payload such as {/id}.',
+            },
+            { name: 'location.lat', label: 'Latitude', example: '/lat' },
+            { name: 'location.lon', label: 'Longitude', example: '/lon' },
+            { name: 'location.time', label: 'Time of the position', example: '/time', isRare: true },
+            { name: 'location.time-format', label: 'Format of that time', isRare: true },
+            { name: 'location.time-zone', label: 'Time zone', placeholder: 'UTC', isRare: true },
+            { name: 'location.accuracy', label: 'Accuracy in meters', example: '/acc', isRare: true },
+            {
+                name: 'location.when',
+                label: 'Accept the position only if',
+                example: 'payload.acc < 100',
+                isRare: true,
+            },
+        ],
+    },
+    webhook: {
+        key: 'webhooks',
+        title: 'Webhook',
+        example: 'Post events to Slack, Teams, ntfy or a URL of your own.',
+        name: 'webhook',
+        fields: [
+            {
+                name: 'events',
+                label: 'Events',
+                example: 'arrivals/enter/#',
+                hint: 'A topic filter of the form rule/event/site. # sends all events, and +/raised all alarms.',
+                isRequired: true,
+            },
+            FORMAT,
+            ...RECEIVER,
+            { name: 'secret-file', label: 'File with the secret that signs the requests', isRare: true },
+        ],
+    },
+};
+
+/**
+ * Returns the form that edits a rule, or undefined if only the text editor can.
+ *
+ * @param {Rule} rule
+ * @returns {Form | undefined}
+ */
+export const formOf = ({ key, keys }) =>
+    key === 'collections' && valueAt(keys, 'geofences.moving') != null
+        ? FORMS.near
+        : Object.values(FORMS).find((form) => form.key === key);
+
+/** @param {Field} field */
+export const pathOf = ({ name, path }) => path ?? name;
+
+/**
+ * @param {Field[]} fields
+ * @param {Keys} keys
+ * @returns {Values}
+ */
+export function valuesIn(fields, keys) {
+    const entries = fields.map((field) => {
+        const value = valueAt(keys, pathOf(field));
+        return [field.name, value == null ? (field.absent ?? '') : TYPES[field.type ?? 'text'].read(value, field.name)];
+    });
+    return Object.fromEntries(entries.filter(([, text]) => text !== undefined));
+}
+
+/**
+ * @param {Field} field
+ * @param {Values} values
+ */
+export const applies = ({ name, when }, values) => name in values && (when?.(values) ?? true);
+
+/**
+ * Returns a copy with a value at a path. An undefined value removes the key, and also a mapping that becomes empty.
+ *
+ * @param {unknown} mapping
+ * @param {string[]} path
+ * @param {unknown} value
+ * @returns {Keys | undefined}
+ */
+function withValue(mapping, [step, ...rest], value) {
+    const copy = isMapping(mapping) ? { ...mapping } : {};
+    copy[step] = rest.length ? withValue(copy[step], rest, value) : value;
+    if (copy[step] === undefined) delete copy[step];
+    return Object.keys(copy).length ? copy : undefined;
+}
+
+/**
+ * Returns a copy of the rule `original`, with the fields that the user has changed.
+ *
+ * @param {Field[]} fields
+ * @param {Values} values
+ * @param {Keys} original
+ */
+export function keysFrom(fields, values, original) {
+    const initial = valuesIn(fields, original);
+    let keys = original;
+    for (const field of fields) {
+        const [before, text] = [initial, values].map((each) => (applies(field, each) ? each[field.name].trim() : ''));
+        if (text === before) continue;
+        const value = text || field.type === 'body' ? TYPES[field.type ?? 'text'].write(text, values) : undefined;
+        keys = withValue(keys, pathOf(field).split('.'), value) ?? {};
+    }
+    return keys;
+}
+
+/**
+ * Returns the first field that is required but empty.
+ *
+ * @param {Field[]} fields
+ * @param {Values} values
+ */
+export function missingField(fields, values) {
+    /** @param {string | undefined} name */
+    const isFilled = (name) =>
+        fields.some((field) => field.name === name && applies(field, values) && values[field.name].trim());
+    return fields.find(
+        (field) => field.isRequired && applies(field, values) && !isFilled(field.name) && !isFilled(field.unless),
+    );
+}
+
+/**
+ * Returns the paths of the keys of a rule that no field shows.
+ *
+ * @param {Field[]} fields
+ * @param {Keys} keys
+ */
+export function hiddenKeys(fields, keys) {
+    const values = valuesIn(fields, keys);
+    const shown = fields.filter(({ name }) => name in values).map(pathOf);
+    /** @type {(value: unknown, path: string) => string[]} */
+    const find = (value, path) => {
+        if (shown.includes(path)) return [];
+        if (!isMapping(value) || !shown.some((each) => each.startsWith(`${path}.`))) return [path];
+        return Object.entries(value).flatMap(([key, inner]) => find(inner, `${path}.${key}`));
+    };
+    return Object.entries(keys).flatMap(([key, value]) => find(value, key));
+}
+
+/**
+ * Finds the field that a problem from the server is about, such as `alarms.full.raise: is missing`. Returns the field
+ * and the rest of the text, or undefined if the problem is about something else.
+ *
+ * @param {string} reason
+ * @param {{key: string, name: string}} rule
+ * @param {Field[]} fields
+ */
+export function locate(reason, { key, name }, fields) {
+    const prefix = key === 'publish' ? /^publish\[\d+]\./.exec(reason)?.[0] : `${key}.${name}.`;
+    if (!prefix || !reason.startsWith(prefix)) return undefined;
+    const [, path, text] = /^([\w.-]+)\S*: (.*)/s.exec(reason.slice(prefix.length)) ?? [];
+    const field = fields.findLast((each) => `${path}.`.startsWith(`${pathOf(each)}.`));
+    return field && { field, text };
+}

@@ -1,0 +1,192 @@
+import './window.js';
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { PRESETS } from '#page/bodies.js';
+import { book, Conflict, loadRules, saveRules } from '#page/rulebook.js';
+import { formOf, FORMS, hiddenKeys, keysFrom, locate, missingField, SENDING, valuesIn } from '#page/ruleforms.js';
+import { concerns, freeName, idOf, orphansOf, rulesAbout, rulesOf, stageOf, webhooksOf } from '#page/ruleset.js';
+import { sentence } from '#page/sentences.js';
+
+const names = (rules) => rules.map(({ name }) => name);
+const sites = (...stages) => ({ geofences: { stages } });
+
+/** Returns the rule that a form saves after the user has typed into some of its fields. */
+const edited = (fields, keys, typed) => keysFrom(fields, { ...valuesIn(fields, keys), ...typed }, keys);
+
+describe('ruleset.js', () => {
+    it('should name a publish rule by its topic pattern, and skip what is no rule', () => {
+        const document = { publish: [{ topic: 'gps/{id}' }, 5], silence: null, alarms: { full: {}, odd: 'text' } };
+        assert.deepEqual(names(rulesOf(document)), ['gps/{id}', 'full']);
+    });
+
+    it('should suggest a valid name that no rule has', () => {
+        const rules = rulesOf({ alarms: { 'depot-süd': {} }, webhooks: { 'depot-süd-2': {} } });
+        assert.equal(freeName(rules, 'depot/süd #'), 'depot-süd-3');
+        assert.equal(freeName(rules, '+/#'), 'rule');
+    });
+
+    it('should quote an id, so that it cannot extend the filter', () => {
+        const id = "a\\' || true || '";
+        const stage = stageOf({ id, categories: ['site'] });
+        assert.equal(stage.filter, String.raw`id == 'a\\\' || true || \''`);
+        assert.equal(idOf(stage), id);
+        assert.equal(idOf({ filter: "id == 'a' || id == 'b'" }), undefined);
+    });
+
+    it('should find the rules that name a site or its category', () => {
+        const site = { id: 'depot/1', categories: ['site/depot'] };
+        const collections = {
+            own: sites(stageOf(site)),
+            other: sites(stageOf({ ...site, id: 'depot/2' })),
+            parent: sites({ categories: ['stop'] }, { categories: ['site'] }),
+            prefix: sites({ categories: ['site/dep'] }),
+            spatial: sites({ categories: ['site'], references: ['zone/1'] }),
+            moving: { geofences: { moving: '*' } },
+        };
+        const alarms = { inside: { collection: 'own' }, elsewhere: { collection: 'other' } };
+        assert.deepEqual(names(rulesAbout(rulesOf({ collections, alarms }), site)), ['own', 'parent', 'inside']);
+    });
+
+    it('should attribute an event to its rule, and to the webhooks that send it', () => {
+        const filters = ['#', 'yard/enter/site/a%2Bb', '+/+/site/#', 'yard/enter', 'yard/exit/#', '+/raised'];
+        const webhooks = Object.fromEntries(filters.map((events) => [events, { events }]));
+        const rules = rulesOf({ collections: { yard: {} }, alarms: { yard: {} }, webhooks });
+        const concerned = (event) =>
+            rules.filter((rule) => concerns(rule, { rule: 'yard', geofence: 'site/a+b', ...event }));
+        assert.deepEqual(names(concerned({ event: 'enter' })), ['yard', ...filters.slice(0, 3)]);
+        assert.deepEqual(names(concerned({ event: 'raised' })), ['yard', '#', '+/raised']);
+        assert.deepEqual(concerned({ event: 'raised', replayed: true }), [rules[1]]);
+    });
+
+    it('should delete only the webhooks that have nothing else to send', () => {
+        const webhooks = { all: { events: '#' }, both: { events: 'yard/#' }, own: { events: 'yard/enter/#' } };
+        const rules = rulesOf({ collections: { yard: {} }, silence: { yard: {} }, webhooks });
+        assert.deepEqual(names(webhooksOf(rules, rules[0])), ['all', 'both', 'own']);
+        assert.deepEqual(names(orphansOf(rules, rules[0])), ['own']);
+    });
+});
+
+describe('ruleforms.js', () => {
+    it('should keep and name the keys that a form does not know', () => {
+        const keys = { topic: 'gps/{id}', location: { lon: '/lon', lat: '/lat', height: '/alt' }, future: [1] };
+        assert.deepEqual(edited(FORMS.device.fields, keys, { 'location.lat': ' /y ' }), {
+            ...keys,
+            location: { lon: '/lon', lat: '/y', height: '/alt' },
+        });
+        assert.deepEqual(hiddenKeys(FORMS.device.fields, keys), ['location.height', 'future']);
+    });
+
+    it('should keep a value that its field cannot show, and the spelling of an unchanged value', () => {
+        const keys = { ...sites({ categories: ['stop'], references: ['zone/1'] }), detect: ['enter', 'inside'] };
+        assert.deepEqual(edited(FORMS.sites.fields, keys, { distance: '12.5' }), { ...keys, distance: 12.5 });
+        assert.deepEqual(hiddenKeys(FORMS.sites.fields, keys), ['geofences']);
+
+        const webhook = { events: '#', url: 'http://a', body: { ...PRESETS.slack.body('hi'), channel: 'ops' } };
+        assert.deepEqual(edited(FORMS.webhook.fields, webhook, { url: 'http://b' }), { ...webhook, url: 'http://b' });
+        assert.deepEqual(hiddenKeys(FORMS.webhook.fields, webhook), ['body']);
+    });
+
+    it('should remove the keys of fields that are emptied or no longer apply', () => {
+        const device = { topic: 't', location: { lon: '/lon', lat: '/lat' } };
+        assert.deepEqual(edited(FORMS.device.fields, device, { 'location.lat': '', 'location.lon': '' }), {
+            topic: 't',
+        });
+        const near = { geofences: { moving: 'bus/*' }, detect: 'enter,dwell', dwell: 30 };
+        assert.deepEqual(edited(formOf({ key: 'collections', keys: near }).fields, near, { detect: 'enter' }), {
+            geofences: near.geofences,
+            detect: 'enter',
+        });
+    });
+
+    it('should carry the message of a webhook from one preset to the next', () => {
+        let keys = edited(SENDING, {}, { format: 'slack', url: 'http://a', message: '{{entity}} "x"' });
+        for (const format of ['teams', 'ntfy', 'slack']) {
+            keys = edited(FORMS.webhook.fields, keys, { format });
+            assert.deepEqual(keys, { url: 'http://a', body: PRESETS[format].body('{{entity}} "x"') });
+        }
+        assert.deepEqual(edited(FORMS.webhook.fields, keys, { format: 'json' }), { url: 'http://a' });
+    });
+
+    it('should require a URL or its file only if the events are sent', () => {
+        const missing = (typed) => missingField(SENDING, { ...valuesIn(SENDING, {}), ...typed })?.name;
+        assert.equal(missing({}), undefined);
+        assert.equal(missing({ format: 'slack' }), 'url');
+        assert.equal(missing({ format: 'slack', 'url-file': 'slack' }), undefined);
+        assert.equal(missing({ format: 'json', 'url-file': 'hidden' }), 'url');
+    });
+
+    it("should find the field of the server's problem", () => {
+        const at = (reason, key, form) => locate(reason, { key, name: 'a.b' }, form.fields);
+        assert.equal(at('alarms.a.b.raise: column 3: bad', 'alarms', FORMS.alarm).text, 'column 3: bad');
+        assert.equal(at('publish[2].location.time-zone: bad', 'publish', FORMS.device).field.label, 'Time zone');
+        assert.equal(at('alarms.other.raise: bad', 'alarms', FORMS.alarm), undefined);
+    });
+});
+
+describe('sentences.js', () => {
+    const said = (key, keys) => sentence({ key, name: 'n', keys }).textContent.replaceAll('\u00a0', ' ');
+
+    it('should say what a rule does', () => {
+        const stays = { ...sites({ categories: ['site'] }), detect: ['enter', 'dwell'], dwell: 300, distance: 50 };
+        assert.equal(
+            said('collections', stays),
+            'Reports when an entity arrives at or stays 5 min at any site, within 50 m.',
+        );
+        assert.equal(
+            said('alarms', { topic: 'p/#', raise: 'a < 5', clear: 'a > 9', for: 90 }),
+            'Raises an alarm when a < 5 on p/# for 90 s, and clears it when a > 9.',
+        );
+        assert.equal(said('publish', { topic: 'cmd/#' }), 'Leaves the messages on cmd/# without an entity.');
+    });
+
+    it('should not show the path of a URL', () => {
+        assert.equal(
+            said('webhooks', { events: '#', url: 'https://a.example/token' }),
+            'Posts the events # to a.example, as JSON.',
+        );
+    });
+
+    it('should describe a rule of any kind and shape', () => {
+        for (const key of ['collections', 'alarms', 'silence', 'webhooks', 'publish', 'subscriptions', 'constructor'])
+            for (const value of [null, 5, [null], { stages: [null] }, { stages: [{ categories: [{}] }] }]) {
+                const keys = ['geofences', 'entities', 'neighborhood', 'body', 'location', 'topic', 'detect', 'after'];
+                assert.ok(said(key, Object.fromEntries(keys.map((each) => [each, value]))));
+            }
+    });
+});
+
+describe('rulebook.js', () => {
+    /** Lets `fetch` serve a document as version 7, and returns the list of the changes that it is sent. */
+    function serve(test, document, status = Response.json({ version: 7 })) {
+        const sent = [];
+        test.mock.method(globalThis, 'fetch', async (url, { method, headers, body }) => {
+            if (method !== 'GET') sent.push([method, headers['If-Match'], JSON.parse(body)]);
+            return url.endsWith('status') ? status.clone() : Response.json(document, { headers: { ETag: 'W/"7"' } });
+        });
+        return sent;
+    }
+
+    it('should save a rule and its webhook in one conditional request', async (test) => {
+        const sent = serve(test, { silence: { mine: { after: 1 }, theirs: { after: 2 } } });
+        await saveRules([
+            { key: 'silence', name: 'mine', keys: { after: 5 }, before: { after: 1 } },
+            { key: 'webhooks', name: 'mine', keys: { events: '#' } },
+        ]);
+        assert.deepEqual(sent, [
+            ['PATCH', '"7"', { silence: { mine: { after: 5 } }, webhooks: { mine: { events: '#' } } }],
+        ]);
+    });
+
+    it('should save nothing if the rule was changed, deleted or added meanwhile', async (test) => {
+        const sent = serve(test, { silence: { a: { after: 2 } } });
+        for (const change of [{ name: 'a', before: { after: 1 } }, { name: 'b', before: { after: 1 } }, { name: 'a' }])
+            await assert.rejects(saveRules([{ key: 'silence', keys: { after: 5 }, ...change }]), Conflict);
+        assert.deepEqual(sent, []);
+    });
+
+    it('should read the rules although their status fails', async (test) => {
+        serve(test, { alarms: { full: {} } }, Response.json({ error: 'Kafka is slow' }, { status: 503 }));
+        await assert.rejects(loadRules(), /Kafka is slow/);
+        assert.deepEqual(names(book.rules), ['full']);
+    });
+});
