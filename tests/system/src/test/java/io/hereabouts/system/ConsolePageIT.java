@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
@@ -358,6 +359,42 @@ class ConsolePageIT {
         browser.press("#dialog", "Disconnect");
         assertThat(client.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
         browser.sees("#clients", "No client matches");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepWhatWasTypedIfSomebodyElseHasChangedTheRules() throws Exception {
+        ApiClient other = new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"));
+        other.expect(200, "PUT", "rules/silence/meters", "{'topic': 'meters/#', 'after': 60}");
+        openAs("admin", "Rules");
+        browser.press("#rules-list", "Edit");
+        browser.type("dialog.sheet [name=after]", "120");
+        other.expect(200, "PUT", "rules/silence/meters", "{'topic': 'meters/#', 'after': 180}");
+        browser.press("dialog.sheet", "Save");
+        browser.sees("dialog.sheet .error", "Somebody has changed this rule", "for 3");
+        browser.press("dialog.sheet", "save your version");
+        browser.sees("#rules-list", "meters/# for 2");
+
+        browser.press("#rules", "Edit as text");
+        browser.type("dialog.sheet textarea", "silence:\n  mine: {topic: 'mine/#', after: 0}");
+        browser.press("dialog.sheet", "Save");
+        browser.sees("dialog.sheet .error", "Line 2", "silence.mine.after");
+        browser.sees("dialog.sheet mark", "2");
+        browser.type("dialog.sheet textarea", "silence:\n  mine: {topic: 'mine/#', after: 9}");
+        other.expect(200, "DELETE", "rules/silence/meters", "");
+        browser.press("dialog.sheet", "Save");
+        browser.sees("dialog.sheet .error", "Somebody has saved version 4");
+        browser.press("dialog.sheet", "replace it by your text");
+        browser.sees("#rules-list", "mine/# for 9");
+
+        browser.press("#rules", "Edit as text");
+        browser.press("dialog.sheet", "Version 1");
+        browser.press("dialog.sheet", "Restore version 1");
+        browser.sees("#rules-list", "meters/# for 1");
+        browser.press("#rules-list", "Delete");
+        browser.press("dialog.question", "Delete");
+        browser.sees("#rules-list", "No rules yet");
+        assertThat(browser.errors()).hasSize(2).allMatch(error -> error.contains("api/rules"));
     }
 
     @Test

@@ -1,0 +1,141 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.cli.Hereabouts;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.WebhookReceiver;
+import io.hereabouts.testkit.process.WebhookReceiver.Post;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/**
+ * Tests the way of a new user from an empty {@code hereabouts up} to an alert that reaches a server. The user has only
+ * a browser, and the device speaks MQTT 3.1.1.
+ */
+class FirstAlertIT {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+    private static final String CONSOLE = "console: (\\S+)";
+    private static final String MQTT_PORT = "MQTT on [^:]+:(\\d+)";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldPostTheArrivalOfANewDeviceAndKeepTheRulesThroughARestart() throws Exception {
+        try (WebhookReceiver receiver = new WebhookReceiver(0);
+                ChildProcess up = up();
+                Browser browser = new Browser()) {
+            String console = awaitOutput(up, CONSOLE);
+            browser.follow(console);
+            browser.sees("#now-list", "No entity has published yet");
+
+            publish(up, 8.62);
+            acceptTheGuessedRule(browser);
+            publish(up, 8.62);
+            drawADepot(browser, console);
+            saveAnAlert(browser, receiver.url("/arrivals"));
+            publish(up, 8.6);
+
+            assertThat(awaitEvent(receiver, "enter").body()).contains("gps/van7", "depot/north-yard", "North Yard");
+            browser.sees("#inspector .event", "enter", "gps/van7");
+            assertThat(browser.errors()).isEmpty();
+
+            browser.follow("about:blank");
+            assertThat(up.terminate(TIMEOUT)).as(up.output()).isIn(0, ChildProcess.SIGTERM_EXIT_CODE);
+            try (ChildProcess restarted = up.restart()) {
+                browser.follow(awaitOutput(restarted, CONSOLE) + "#view=rules");
+                browser.sees(
+                        "#rules",
+                        "3 rules in version 2",
+                        "Reads the entity gps/{device}",
+                        "arrives at or leaves depot/north-yard",
+                        "Posts the events depot-north-yard/#");
+                publish(restarted, 8.62);
+                assertThat(awaitEvent(receiver, "exit").body()).contains("gps/van7", "depot/north-yard");
+            }
+        }
+    }
+
+    private static void acceptTheGuessedRule(Browser browser) {
+        browser.press("#now-devices", "Set up the device");
+        browser.sees("#unrecognized", "gps/{device}", MARKUP, "49.4° N, 8.62° E");
+        browser.press("#unrecognized", "Accept");
+        browser.sees("#rules-list", "Reads the entity gps/{device}");
+        browser.sees("#unrecognized:empty");
+    }
+
+    private static void drawADepot(Browser browser, String console) {
+        browser.follow(console + "#view=world&map=14_8.6_49.4");
+        browser.press("#draw", "Circle");
+        browser.click(0, 0);
+        browser.click(0.005, 0);
+        browser.type("#entity [name=name]", "North Yard", Keys.TAB, "site/depot");
+        browser.press("#entity", "Save");
+    }
+
+    private static void saveAnAlert(Browser browser, String url) {
+        browser.press("#inspector", "Alert me");
+        browser.press("dialog.sheet", "A URL of my own");
+        browser.type("dialog.sheet [name=url]", url, Keys.ENTER);
+        browser.sees("#inspector .alerts", "arrives at or leaves depot/north-yard", "Sent to the webhook");
+    }
+
+    private static Post awaitEvent(WebhookReceiver receiver, String event) {
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> receiver.posts().stream()
+                                .filter(post -> post.body().contains("\"event\":\"" + event + "\""))
+                                .toList(),
+                        posts -> !posts.isEmpty())
+                .get(0);
+    }
+
+    private static void publish(ChildProcess up, double lon) {
+        String payload = "{\"lat\": 49.4, \"lon\": " + lon + ", \"note\": \"" + MARKUP + "\"}";
+        String port = awaitOutput(up, MQTT_PORT);
+        Command.run(List.of(
+                        "mosquitto_pub",
+                        "-V",
+                        "311",
+                        "-h",
+                        "127.0.0.1",
+                        "-p",
+                        port,
+                        "-q",
+                        "1",
+                        "-t",
+                        "gps/van7",
+                        "-m",
+                        payload))
+                .requireSuccess();
+    }
+
+    private ChildProcess up() throws Exception {
+        Jvm up = Jvm.of("up", Hereabouts.class).small(1_024).arguments("up", "--set", "topics.partitions=1");
+        for (String port : List.of("kafka", "mqtt", "http", "console")) {
+            up.arguments("--set", port + ".port=0");
+        }
+        return up.arguments("--set", "data=" + directory).start();
+    }
+
+    /** Waits until the process has printed a match of the pattern, and returns its first group. */
+    private static String awaitOutput(ChildProcess process, String pattern) {
+        return await().atMost(TIMEOUT)
+                .failFast(
+                        () -> assertThat(process.isAlive()).as(process.output()).isTrue())
+                .until(() -> Pattern.compile(pattern).matcher(process.output()), Matcher::find)
+                .group(1);
+    }
+}
