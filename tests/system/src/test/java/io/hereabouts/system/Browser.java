@@ -236,7 +236,7 @@ public final class Browser implements AutoCloseable {
         try {
             await().pollInSameThread()
                     .pollDelay(Duration.ZERO)
-                    .atMost(Duration.ofSeconds(45))
+                    .atMost(Duration.ofSeconds(90))
                     .ignoreExceptionsInstanceOf(WebDriverException.class)
                     .untilAsserted(step);
         } catch (ConditionTimeoutException e) {

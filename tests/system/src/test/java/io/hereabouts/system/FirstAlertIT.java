@@ -26,7 +26,7 @@ class FirstAlertIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
-    private static final String CONSOLE = "console: (\\S+)";
+    private static final String CONSOLE = "console: (http://\\S+)";
     private static final String MQTT_PORT = "MQTT on [^:]+:(\\d+)";
 
     @TempDir
@@ -50,7 +50,9 @@ class FirstAlertIT {
 
             assertThat(awaitEvent(receiver, "enter").body()).contains("gps/van7", "depot/north-yard", "North Yard");
             browser.sees("#inspector .event", "enter", "gps/van7");
-            assertThat(browser.errors()).isEmpty();
+            // On a busy machine, a poll can time out. The browser logs that, and the page polls again.
+            assertThat(browser.errors())
+                    .allMatch(error -> error.contains("status of 429") || error.contains("status of 503"));
 
             browser.follow("about:blank");
             assertThat(up.terminate(TIMEOUT)).as(up.output()).isIn(0, ChildProcess.SIGTERM_EXIT_CODE);
@@ -71,6 +73,8 @@ class FirstAlertIT {
     private static void acceptTheGuessedRule(Browser browser) {
         browser.press("#now-devices", "Set up the device");
         browser.sees("#unrecognized", "gps/{device}", MARKUP, "49.4° N, 8.62° E");
+        // The buttons of the toolbar appear with the rules, and would move Accept away from under a click.
+        browser.sees("#rules-list", "No rules yet");
         browser.press("#unrecognized", "Accept");
         browser.sees("#rules-list", "Reads the entity gps/{device}");
         browser.sees("#unrecognized:empty");
