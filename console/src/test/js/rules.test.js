@@ -86,6 +86,11 @@ describe('ruleforms.js', () => {
         assert.deepEqual(hiddenKeys(FORMS.webhook.fields, webhook), ['body']);
     });
 
+    it('should not offer a text of several lines in a field of one line', () => {
+        assert.deepEqual(hiddenKeys(FORMS.alarm.fields, { raise: 'a\nin b', clear: 'c\n' }), ['raise']);
+        assert.deepEqual(hiddenKeys(FORMS.webhook.fields, { body: PRESETS.slack.body('one\ntwo') }), ['body']);
+    });
+
     it('should remove the keys of fields that are emptied or no longer apply', () => {
         const device = { topic: 't', location: { lon: '/lon', lat: '/lat' } };
         assert.deepEqual(edited(FORMS.device.fields, device, { 'location.lat': '', 'location.lon': '' }), {
@@ -182,6 +187,25 @@ describe('rulebook.js', () => {
         for (const change of [{ name: 'a', before: { after: 1 } }, { name: 'b', before: { after: 1 } }, { name: 'a' }])
             await assert.rejects(saveRules([{ key: 'silence', keys: { after: 5 }, ...change }]), Conflict);
         assert.deepEqual(sent, []);
+    });
+
+    it('should report a failed request only if its changes are not stored', async (test) => {
+        const changes = [
+            { key: 'silence', name: 'added', keys: { after: 5 } },
+            { key: 'silence', name: 'old', keys: null, before: { after: 1 } },
+        ];
+        let silence = { old: { after: 1 } };
+        let afterFailure = silence;
+        test.mock.method(globalThis, 'fetch', async (url, { method }) => {
+            if (method === 'PATCH') silence = afterFailure;
+            return method === 'PATCH' || url.endsWith('status')
+                ? Response.json({ error: 'Kafka is slow' }, { status: 503 })
+                : Response.json({ silence }, { headers: { ETag: '"7"' } });
+        });
+        await assert.rejects(saveRules(changes), /Kafka is slow/);
+        afterFailure = { added: { after: 5 } };
+        await saveRules(changes);
+        assert.deepEqual(names(book.rules), ['added']);
     });
 
     it('should read the rules although their status fails', async (test) => {

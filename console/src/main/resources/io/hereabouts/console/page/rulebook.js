@@ -1,7 +1,7 @@
 // The page's copy of the stored rules, and the requests that read and change them.
 
-import { documentOf, get, request, settled } from './api.js';
-import { conflictIn, patchOf, rulesOf } from './ruleset.js';
+import { documentOf, get, request, settled, statusOf } from './api.js';
+import { areStored, conflictIn, patchOf, rulesOf } from './ruleset.js';
 import { rulesLoaded, rulesSaved } from './signals.js';
 
 /** @import { RulesStatus } from '#api' */
@@ -84,6 +84,12 @@ export async function saveRules(changes, outcome) {
     const { version, rules } = await readRules();
     const conflict = conflictIn(rules, changes);
     if (conflict) throw new Conflict(conflict);
-    await request('PATCH', 'rules', patchOf(changes), null, ifMatch(version));
+    try {
+        await request('PATCH', 'rules', patchOf(changes), null, ifMatch(version));
+    } catch (error) {
+        // A request can fail after its version was stored. The user would then add the same rule under another name.
+        const { value: now } = await settled((statusOf(error) ?? 500) >= 500 ? readRules() : undefined);
+        if (!now || !areStored(now.rules, changes)) throw error;
+    }
     await announce(outcome);
 }

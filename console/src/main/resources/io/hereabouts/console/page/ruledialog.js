@@ -2,7 +2,7 @@
 
 import { ApiError, statusOf } from './api.js';
 import { confirmed, sheet } from './dialogs.js';
-import { button, fill, findAll, h } from './dom.js';
+import { button, fill, findAll, focused, h } from './dom.js';
 import { book, Conflict, saveRules } from './rulebook.js';
 import { fieldset } from './rulefields.js';
 import { hiddenKeys, locate, SENDING } from './ruleforms.js';
@@ -15,6 +15,8 @@ import { messageOf } from './values.js';
 /** @import { Child } from '#elements' */
 /** @import { Field, Form } from './ruleforms.js' */
 /** @import { Change, Keys, Rule } from './ruleset.js' */
+
+const SAVE_AGAIN = 'Somebody has changed the rules at the same moment. Save again.';
 
 /** @type {Field} */
 const NAME = {
@@ -87,7 +89,9 @@ export function editRule(
      * @returns {Child}
      */
     function explainConflict({ message, change }) {
-        if (!stored || change.key !== key) return `${message} Choose another ${naming ? 'name' : 'topic pattern'}.`;
+        // The added webhook gets a free name at each attempt.
+        if (change.key !== key) return SAVE_AGAIN;
+        if (!stored) return `${message} Choose another ${naming ? 'name' : 'topic pattern'}.`;
         const theirs = findRule(book.rules, stored);
         const overwrite = () => {
             before = theirs?.keys;
@@ -109,7 +113,7 @@ export function editRule(
      */
     function explain(error, refused) {
         if (error instanceof Conflict) return explainConflict(error);
-        if (statusOf(error) === 412) return 'Somebody has changed the rules at the same moment. Save again.';
+        if (statusOf(error) === 412) return SAVE_AGAIN;
         if (!(error instanceof ApiError) || !error.problems.length) return messageOf(error);
         return error.problems.map(({ reason }) => {
             for (const [index, change] of refused.entries()) {
@@ -122,6 +126,17 @@ export function editRule(
         });
     }
 
+    /**
+     * Locks the fields during a save, because later input would be lost when the dialog closes.
+     *
+     * @param {boolean} value
+     */
+    function setSaving(value) {
+        isSaving = value;
+        submit.textContent = value ? 'Saving…' : 'Save';
+        for (const part of parts) part.element.inert = value;
+    }
+
     async function save() {
         if (isSaving) return;
         if (stored && !isUnsaved()) return close();
@@ -132,17 +147,16 @@ export function editRule(
             return fill(failure, `${field.label}: must not be empty`);
         }
         const all = changes();
-        isSaving = true;
-        submit.textContent = 'Saving…';
+        const control = focused();
+        setSaving(true);
         fill(failure);
         try {
             await saveRules(all, `Saved ${all[0].name}${all.length > 1 ? ' and its webhook' : ''}.`);
             close();
         } catch (error) {
+            setSaving(false);
+            control.focus();
             fill(failure, explain(error, all));
-        } finally {
-            isSaving = false;
-            submit.textContent = 'Save';
         }
     }
 

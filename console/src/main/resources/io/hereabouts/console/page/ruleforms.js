@@ -45,8 +45,13 @@ import { isMapping, stagesOf, valueAt } from './ruleset.js';
  * @property {(text: string, values: Values) => unknown} write
  */
 
-/** @param {unknown} value */
-const scalar = (value) => (typeof value === 'object' ? undefined : String(value));
+/**
+ * Returns undefined also for a text of several lines, because an input field would remove its line breaks.
+ *
+ * @param {unknown} value
+ */
+const scalar = (value) =>
+    typeof value === 'object' || String(value).trim().includes('\n') ? undefined : String(value);
 /** @param {unknown} value */
 const joined = (value) => (Array.isArray(value) ? value.join(', ') : scalar(value));
 /** @param {string} text */
@@ -65,7 +70,11 @@ const TYPES = {
         write: (text) => ({ stages: JSON.parse(text) }),
     },
     body: {
-        read: (body, name) => bodyOf({ body })?.[name === 'format' ? 'format' : 'message'],
+        read(body, name) {
+            const preset = bodyOf({ body });
+            if (!preset || scalar(preset.message) === undefined) return undefined;
+            return name === 'format' ? preset.format : preset.message;
+        },
         write: (_, { format, message }) => PRESETS[format]?.body(message),
     },
 };

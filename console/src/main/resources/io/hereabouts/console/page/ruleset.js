@@ -118,6 +118,15 @@ export const conflictIn = (rules, changes) =>
     changes.find((change) => !isSame(findRule(rules, change)?.keys, change.before));
 
 /**
+ * Returns whether some rules already contain all changes.
+ *
+ * @param {Rule[]} rules
+ * @param {Change[]} changes
+ */
+export const areStored = (rules, changes) =>
+    changes.every((change) => isSame(findRule(rules, change)?.keys ?? null, change.keys));
+
+/**
  * Returns the stage of a descriptor that selects one entity.
  *
  * @param {{id: string, categories: string[]}} entity

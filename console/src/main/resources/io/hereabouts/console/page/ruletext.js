@@ -157,6 +157,8 @@ export async function editText(name) {
     async function send(progress, task) {
         if (isBusy) return;
         isBusy = true;
+        // Later input would be lost when the task closes the dialog or replaces the text.
+        area.readOnly = true;
         clear();
         fill(outcome, progress);
         try {
@@ -166,6 +168,7 @@ export async function editText(name) {
             fill(failure, await explain(error));
         } finally {
             isBusy = false;
+            area.readOnly = !isEditable();
         }
     }
 
