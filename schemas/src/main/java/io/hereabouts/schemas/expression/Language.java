@@ -59,6 +59,7 @@ final class Language {
     static final CelType STRING_MAP = MapType.create(SimpleType.STRING, SimpleType.STRING);
 
     private static final int MAX_DEPTH = 32;
+    private static final int MAX_QUOTED = 20;
     private static final int MAX_PATTERN_LENGTH = 256;
 
     /** The limit on the product of a pattern's repetition counts, because RE2 unrolls repetitions. */
@@ -109,6 +110,10 @@ final class Language {
     private static final Pattern STRING = Pattern.compile("([\"'])(?:\\\\.|(?!\\1).)*+\\1");
 
     private static final Pattern UNDECLARED = Pattern.compile("undeclared reference to '(\\w+)'");
+
+    /** The beginnings of the parser's messages, which go on to list the tokens of CEL's grammar. */
+    private static final Pattern SYNTAX_ERROR = Pattern.compile(
+            "mismatched input|extraneous input|no viable alternative|token recognition error|missing \\S+ at");
 
     /** Operators of SQL and other languages, each with the CEL operator that has the same meaning. */
     private static final Map<String, String> FOREIGN_OPERATORS =
@@ -240,10 +245,34 @@ final class Language {
         } catch (CelValidationException e) {
             rejectForeignOperators(expression);
             CelIssue first = e.getErrors().get(0);
-            throw invalid(first.getSourceLocation().getColumn(), withSuggestion(first.getMessage(), expression));
+            String message = first.getMessage();
+            throw invalid(
+                    first.getSourceLocation().getColumn(),
+                    SYNTAX_ERROR.matcher(message).lookingAt()
+                            ? syntaxError(first, expression)
+                            : withSuggestion(message, expression));
         } catch (CelEvaluationException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    private static String syntaxError(CelIssue issue, String expression) {
+        String line = expression
+                .lines()
+                .skip(Math.max(0, issue.getSourceLocation().getLine() - 1))
+                .findFirst()
+                .orElse("");
+        int[] rest = line.codePoints()
+                .skip(Math.max(0, issue.getSourceLocation().getColumn()))
+                .takeWhile(each -> !Character.isWhitespace(each))
+                .limit(MAX_QUOTED)
+                .toArray();
+        if (rest.length == 0) {
+            return "the expression is incomplete; expected a value, a name or a closing bracket";
+        }
+        return issue.getMessage().startsWith("token") && (rest[0] == '\'' || rest[0] == '"')
+                ? "the string has no closing quote, or has an invalid escape sequence"
+                : "'" + new String(rest, 0, rest.length) + "' is not expected here";
     }
 
     /** Replaces each string literal with spaces, so that the remaining text keeps its columns. */

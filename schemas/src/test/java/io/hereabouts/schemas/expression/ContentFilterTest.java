@@ -128,7 +128,13 @@ class ContentFilterTest {
             quoteCharacter = '`',
             textBlock =
                     """
-        payload.speed > > 50; column 17
+        payload.speed > > 50; column 17: '>' is not expected here
+        payload.speed <; column 16: the expression is incomplete
+        (payload.speed < 5; column 19: the expression is incomplete
+        payload.; column 9: the expression is incomplete
+        payload.speed < 5 km; column 19: 'km' is not expected here
+        payload.a == 'open; column 14: the string has no closing quote
+        payload.a == $x; column 14: '$x' is not expected here
         speed > 50; column 1: undeclared reference to 'speed' (did you mean 'payload.speed'?)
         payload.a = 1; `column 11: '=' is not an operator; use ==`
         payload.a <> 1; use !=
