@@ -169,7 +169,7 @@ final class SecuredStack implements AutoCloseable {
         }
     }
 
-    /** Replaces the security file, and waits until an edge has applied it. */
+    /** Replaces the security file, and waits until an edge has applied it. Close any further edges first. */
     void apply(String text) {
         double before = reloads("applied");
         // The comment makes the text differ from the current one.

@@ -191,21 +191,24 @@ class SecurityIT {
 
     @Test
     void shouldKeepAClientIdForItsUserOnAllEdges() {
-        Edge another = secured.another("another");
-        MqttTestClient alice = secured.connected("everywhere", "alice");
-        assertThat(suback(alice, "chat/bob")).isZero();
+        try (Edge another = secured.another("another")) {
+            MqttTestClient alice = secured.connected("everywhere", "alice");
+            assertThat(suback(alice, "chat/bob")).isZero();
 
-        assertThat(secured.client(another, "everywhere", "bob").tryConnect()).isEqualTo(0x87);
-        try (MqttTestClient speaker = secured.connected("speaker", "bob")) {
-            speaker.blocking().publish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "undisturbed"));
+            assertThat(secured.client(another, "everywhere", "bob").tryConnect())
+                    .isEqualTo(0x87);
+            try (MqttTestClient speaker = secured.connected("speaker", "bob")) {
+                speaker.blocking().publish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "undisturbed"));
+            }
+            await().untilAsserted(() -> assertThat(alice.received()).hasSize(1));
+
+            MqttTestClient again = secured.client(another, "everywhere", "alice");
+            assertThat(again.tryConnect()).isZero();
+            assertThat(disconnect(alice)).isEqualTo(0x8E);
+            assertThat(secured.client(another, "everywhere", "bob").tryConnect())
+                    .isEqualTo(0x87);
+            again.close();
         }
-        await().untilAsserted(() -> assertThat(alice.received()).hasSize(1));
-
-        MqttTestClient again = secured.client(another, "everywhere", "alice");
-        assertThat(again.tryConnect()).isZero();
-        assertThat(disconnect(alice)).isEqualTo(0x8E);
-        assertThat(secured.client(another, "everywhere", "bob").tryConnect()).isEqualTo(0x87);
-        again.close();
     }
 
     @Test
@@ -385,14 +388,15 @@ class SecurityIT {
 
     @Test
     void shouldRevealWhichEntitiesExistOnlyToAuthorizedClients() {
-        Edge strict = secured.strict("strict");
-        assertThat(refusedWill(strict, "nobody", "road/404"))
-                .startsWith("BAD_USER_NAME_OR_PASSWORD")
-                .isEqualTo(refusedWill(strict, "nobody", "road/1"));
-        assertThat(refusedWill(strict, "alice", "road/404"))
-                .startsWith("NOT_AUTHORIZED")
-                .isEqualTo(refusedWill(strict, "alice", "road/1"));
-        assertThat(refusedWill(strict, "root", "road/404")).contains("the world has no entity");
+        try (Edge strict = secured.strict("strict")) {
+            assertThat(refusedWill(strict, "nobody", "road/404"))
+                    .startsWith("BAD_USER_NAME_OR_PASSWORD")
+                    .isEqualTo(refusedWill(strict, "nobody", "road/1"));
+            assertThat(refusedWill(strict, "alice", "road/404"))
+                    .startsWith("NOT_AUTHORIZED")
+                    .isEqualTo(refusedWill(strict, "alice", "road/1"));
+            assertThat(refusedWill(strict, "root", "road/404")).contains("the world has no entity");
+        }
     }
 
     /**
