@@ -55,7 +55,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -265,7 +264,6 @@ class RulesIT {
     }
 
     @Test
-    @Tag("slow")
     @Order(Order.DEFAULT + 2)
     void shouldNameAnEdgeThatDoesNotUseTheNewRules() throws Exception {
         cluster.startStack(List.of(), "edge.id=narrow", "neighborhood.max-stages=1");

@@ -233,7 +233,6 @@ class WebhooksIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldReportEventsThatKafkaHasDeletedAndSendTheOthers() throws Exception {
         long end = commit(0, many("deleted-")).offset() + 1;
         commit(0, List.of("kept"));
