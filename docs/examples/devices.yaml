@@ -16,7 +16,8 @@ publish:
   # OwnTracks: its will is on the same topic, and has no position.
   - topic: 'owntracks/{user}/{device}'
     entity: 'phone/{user}'
-    location: {lon: /lon, lat: /lat, time: /tst, accuracy: /acc}
+    location: {lon: /lon, lat: /lat, accuracy: /acc}
+    time: /tst
 
   # A GPS tracker that sends {"pos": "48.1,11.5", "ts": "20240301101500", "acc": 5}. Inaccurate fixes are no locations.
   - topic: 'gps/{id}'
@@ -25,8 +26,8 @@ publish:
       when: payload.acc < 100
       lat: payload.pos.split(',')[0]
       lon: payload.pos.split(',')[1]
-      time: /ts
       accuracy: /acc
+    time: /ts
 
   # The Things Stack, forwarded by an MQTT bridge. The position is from the device's payload formatter.
   - topic: 'v3/+/devices/+/up'
@@ -34,12 +35,13 @@ publish:
     location:
       lon: /uplink_message/decoded_payload/longitude
       lat: /uplink_message/decoded_payload/latitude
-      time: /received_at
+    time: /received_at
 
   # Helsinki's buses and trams (high-frequency positioning, version 1)
   - topic: '/hfp/v1/journey/+/+/{operator}/{vehicle}/#'
     entity: 'vehicle/{operator}/{vehicle}'
-    location: {lon: /VP/long, lat: /VP/lat, time: /VP/tst}
+    location: {lon: /VP/long, lat: /VP/lat}
+    time: /VP/tst
 
   # ESPHome: last, since its topics begin with any name.
   - {topic: '{node}/sensor/+/state', entity: 'sensor/{node}'}

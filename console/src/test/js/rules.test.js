@@ -123,7 +123,7 @@ describe('ruleforms.js', () => {
     it("should find the field of the server's problem", () => {
         const at = (reason, key, form) => locate(reason, { key, name: 'a.b' }, form.fields);
         assert.equal(at('alarms.a.b.raise: column 3: bad', 'alarms', FORMS.alarm).text, 'column 3: bad');
-        assert.equal(at('publish[2].location.time-zone: bad', 'publish', FORMS.device).field.label, 'Time zone');
+        assert.equal(at('publish[2].location.lat: bad', 'publish', FORMS.device).field.label, 'Latitude');
         assert.equal(at('alarms.other.raise: bad', 'alarms', FORMS.alarm), undefined);
     });
 });

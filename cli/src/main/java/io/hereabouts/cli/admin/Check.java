@@ -66,6 +66,7 @@ record Check(String name, State state, String detail, long millis) {
 
     @Override
     public String toString() {
-        return String.format("%-8s %-12s %s", state, name, detail);
+        String columns = String.format("%-8s %-12s ", state, name);
+        return columns + detail.replace("\n", "\n" + " ".repeat(columns.length()));
     }
 }

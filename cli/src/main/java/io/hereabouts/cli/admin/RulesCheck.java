@@ -63,7 +63,7 @@ final class RulesCheck {
             }
             String findings = Stream.concat(differing.stream(), status.problems().stream())
                     .map(Object::toString)
-                    .collect(Collectors.joining("; ", stored + "; ", ""));
+                    .collect(Collectors.joining("\n", stored + "; ", ""));
             if (status.behind(newest).stream().anyMatch(each -> each.refusal() != null)) {
                 throw new FailedException(findings);
             }

@@ -265,9 +265,9 @@ export const FORMS = {
             },
             { name: 'location.lat', label: 'Latitude', example: '/lat' },
             { name: 'location.lon', label: 'Longitude', example: '/lon' },
-            { name: 'location.time', label: 'Time of the position', example: '/time', isRare: true },
-            { name: 'location.time-format', label: 'Format of that time', isRare: true },
-            { name: 'location.time-zone', label: 'Time zone', placeholder: 'UTC', isRare: true },
+            { name: 'time', label: 'Time of the measurement', example: '/time', isRare: true },
+            { name: 'time-format', label: 'Format of that time', isRare: true },
+            { name: 'time-zone', label: 'Time zone', placeholder: 'UTC', isRare: true },
             { name: 'location.accuracy', label: 'Accuracy in meters', example: '/acc', isRare: true },
             {
                 name: 'location.when',

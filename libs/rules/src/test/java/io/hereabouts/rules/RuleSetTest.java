@@ -41,8 +41,16 @@ class RuleSetTest {
                 arguments("k".repeat(300) + ": 1", "line 1: has a key of more than 256 characters"),
                 arguments("silence: {" + tooMany + "}", "line 1: silence: has 101 entries, expected at most 100"),
                 arguments(
-                        "publish:\n- {topic: a}\n- {topic: a}",
-                        "line 3: publish[1].topic: never applies, because publish[0] has it too"));
+                        "publish:\n- {topic: 'a/{username}'}\n- {topic: 'a/{x}'}\n- {topic: 'a/+'}",
+                        "line 4: publish[2].topic: never applies, because publish[1] matches the same topic names"),
+                arguments(
+                        "publish: [{topic: a, time: /t, location: {lon: /x, lat: /y, time: /t}}]",
+                        "line 1: publish[0].time: is also in 'location'"),
+                arguments(
+                        "alarms: {a: {topic: 'gps/{id}', raise: 'true'}}", "line 1: alarms.a.topic: has a placeholder"),
+                arguments(
+                        "collections: {a: {geofences: {moving: 'b*'}, distance: 5, payload: [/speed]}}",
+                        "line 1: collections.a.payload: has '/speed'"));
     }
 
     @ParameterizedTest(name = "{1}")
@@ -154,7 +162,7 @@ class RuleSetTest {
                         "line 7: alarms.a.clear: column 15: '=' is not an operator",
                         "line 7: alarms.a.for: is '1m', expected seconds",
                         "line 8: alarms.b.raise: uses the variable geofence, which needs the key 'collection'",
-                        "line 9: alarms.c.collection: is 'zone', expected a name under 'collections'",
+                        "line 9: alarms.c.collection: the alarm needs the collection 'zone', which is not in",
                         "line 9: alarms.c.raise: column 32: found no matching overload",
                         "line 10: alarms.d.raise: is missing");
         assertThatThrownBy(() -> RuleSet.parse(

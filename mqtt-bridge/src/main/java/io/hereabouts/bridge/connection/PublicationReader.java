@@ -14,6 +14,7 @@ import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.text.Sha256;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.device.PublishRule;
@@ -175,8 +176,22 @@ final class PublicationReader {
         metrics.deviceValueMissing(value);
     }
 
-    /** Creates the Kafka record of the message. Its publication id cannot be predicted from earlier ids. */
+    /** Creates the Kafka record of a PUBLISH. Its publication id cannot be predicted from earlier ids. */
     Publication record(Authorized authorized, Placement placement) {
+        Publication publication = recordAsReceived(authorized, placement);
+        // The location of a device rule carries the rule's time. Without that location, a user property must carry it.
+        PublishRule.Match rule = authorized.rule();
+        if (rule != null
+                && !placement.byRule()
+                && authorized.message().properties().first(names.eventTime()).isEmpty()) {
+            rule.timeWithoutLocation(this::countMissing).ifPresent(time -> publication
+                    .getUserProperties()
+                    .add(new UserProperty(names.eventTime(), Timestamps.format(time))));
+        }
+        return publication;
+    }
+
+    private Publication recordAsReceived(Authorized authorized, Placement placement) {
         ApplicationMessage message = authorized.message();
         ReportedLocation location = placement.location();
         return new Publication(
@@ -230,7 +245,7 @@ final class PublicationReader {
         }
         Authorized authorized = authorize(client, will.message(), /* isWill= */ true);
         String key = authorized.key();
-        Publication publication = publishing.points().locate(key, record(authorized, placement(authorized)));
+        Publication publication = publishing.points().locate(key, recordAsReceived(authorized, placement(authorized)));
         publishing.checkRetained(client.chargedUser(), key, publication);
         return new ClientWill(
                 key, publication, will.delaySeconds(), Framing.encode(publication).length, client.storedAdmission());

@@ -148,6 +148,7 @@ class DeviceRulesIT {
         awaitPayloads(plain, fixes);
         assertThat(values(plain, "location"))
                 .containsExactly("POINT (11.5 48.2)", "POINT (11.5 48.1)", "POINT (11.5 48.2)");
+        assertThat(values(plain, "event-time")).hasSize(4).contains("2024-03-01T10:15:01Z");
         await().until(() -> values(events, "detect").size() == 2);
         assertThat(values(events, "detect"))
                 .map(event -> event.split(" ", 2)[0])

@@ -33,6 +33,8 @@ public record RuleReport(
                 new ArrayList<>(List.of(line("rule", rule), line("entity", entity), line("location", location)));
         if (location != null) {
             lines.add(line("accuracy", accuracy == null ? null : accuracy + " m"));
+        }
+        if (location != null || time != null || missing.containsKey("time")) {
             lines.add(line("time", time));
         }
         return lines;

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,12 +50,14 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
         ConstraintParser parser = new ConstraintParser(limits, KEYS);
         document.limitSize("publish", MAX_PUBLISH_RULES).limitSize("subscriptions", MAX_SUBSCRIPTIONS);
         List<PublishRule> rules = new ArrayList<>();
-        Map<String, String> pathsByTopic = new HashMap<>();
+        Map<String, String> pathsByShape = new HashMap<>();
         for (StrictObject written : document.list("publish")) {
-            rules.add(new PublishRule(written));
+            PublishRule rule = new PublishRule(written);
+            rules.add(rule);
             written.text("topic")
-                    .map(topic -> pathsByTopic.putIfAbsent(topic, written.path()))
-                    .ifPresent(first -> written.problem("topic", "never applies, because " + first + " has it too"));
+                    .map(topic -> pathsByShape.putIfAbsent(rule.shape(), written.path()))
+                    .ifPresent(first -> written.problem(
+                            "topic", "never applies, because " + first + " matches the same topic names"));
         }
         Map<String, ConstraintParser.Valid> named = new HashMap<>();
         document.objectsByName("subscriptions").forEach((name, written) -> subscription(name, written, parser)
@@ -111,14 +114,13 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
         }
         EntityId entity = match.entity(missing::put);
         ReportedLocation at = match.location(missing::put);
+        OptionalLong time = at == null ? match.timeWithoutLocation(missing::put) : at.time();
         return new RuleReport(
                 match.rule(),
                 entity == null ? null : entity.value(),
                 at == null ? null : at.location().toString(),
                 at == null || at.accuracy() == 0 ? null : at.accuracy(),
-                at == null || at.time().isEmpty()
-                        ? null
-                        : Timestamps.format(at.time().getAsLong()),
+                time.isEmpty() ? null : Timestamps.format(time.getAsLong()),
                 missing);
     }
 }

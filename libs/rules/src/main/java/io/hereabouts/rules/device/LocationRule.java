@@ -13,12 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param when the condition that a message must satisfy for its position to be used; null if there is no condition
  */
-record LocationRule(
-        @Nullable DeviceExpression when,
-        RuleValue lon,
-        RuleValue lat,
-        @Nullable RuleValue accuracy,
-        @Nullable TimeRule time) {
+record LocationRule(@Nullable DeviceExpression when, RuleValue lon, RuleValue lat, @Nullable RuleValue accuracy) {
 
     /**
      * Parses the section. Problems are recorded in {@code written}; after a problem, the result is empty or must not be
@@ -31,20 +26,18 @@ record LocationRule(
         RuleValue lon = written.parsed("lon", RuleValue::parse).orElse(null);
         RuleValue lat = written.parsed("lat", RuleValue::parse).orElse(null);
         RuleValue accuracy = written.parsed("accuracy", RuleValue::parse).orElse(null);
-        TimeRule time = TimeRule.read(written).orElse(null);
         written.refuseUnknownKeys();
-        return lon == null || lat == null
-                ? Optional.empty()
-                : Optional.of(new LocationRule(when, lon, lat, accuracy, time));
+        return lon == null || lat == null ? Optional.empty() : Optional.of(new LocationRule(when, lon, lat, accuracy));
     }
 
     /**
-     * Extracts the location from a message. An invalid accuracy or time is reported to {@code missing} and omitted.
+     * Extracts the location from a message, without a time. An invalid accuracy is reported to {@code missing} and
+     * omitted.
      *
      * @throws MissingValueException if {@code when} is not true, or if the message has no valid position
      */
     ReportedLocation locate(DeviceMessage message, PublishRule.Missing missing) throws MissingValueException {
-        return new ReportedLocation(position(message), metres(message, missing), millis(message, missing));
+        return new ReportedLocation(position(message), metres(message, missing), OptionalLong.empty());
     }
 
     private Location position(DeviceMessage message) throws MissingValueException {
@@ -74,15 +67,6 @@ record LocationRule(
         } catch (MissingValueException e) {
             missing.report("accuracy", e.reason());
             return 0;
-        }
-    }
-
-    private OptionalLong millis(DeviceMessage message, PublishRule.Missing missing) {
-        try {
-            return time == null ? OptionalLong.empty() : OptionalLong.of(time.millis(message));
-        } catch (MissingValueException e) {
-            missing.report("time", e.reason());
-            return OptionalLong.empty();
         }
     }
 }

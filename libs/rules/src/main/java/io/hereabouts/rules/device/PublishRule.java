@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of {@code publish} in the document of rules. It derives the entity and the location of a message from its topic
- * name, its payload and its publisher. Immutable.
+ * An entry of {@code publish} in the document of rules. It derives the entity, the location and the time of a message
+ * from its topic name, its payload and its publisher. Immutable.
  */
 public final class PublishRule {
 
@@ -41,6 +42,7 @@ public final class PublishRule {
     private final Map<String, Variable> variables = new HashMap<>();
     private final @Nullable Template entity;
     private final @Nullable LocationRule location;
+    private final @Nullable TimeRule time;
 
     /** Parses a rule. Problems are recorded in {@code written}; after a problem, the rule must not be used. */
     PublishRule(StrictObject written) {
@@ -50,8 +52,19 @@ public final class PublishRule {
         this.topic = pattern.orElseGet(() -> new TopicPattern("#"));
         this.entity = written.parsed("entity", pattern.isPresent() ? this::template : Template::parse)
                 .orElse(null);
-        this.location = written.object("location").flatMap(LocationRule::read).orElse(null);
+        Optional<StrictObject> section = written.object("location");
+        this.time = readTime(written, section).orElse(null);
+        this.location = section.flatMap(LocationRule::read).orElse(null);
         written.refuseUnknownKeys();
+    }
+
+    /** Reads the keys for the time, which the rules of version 2.0.0 have inside {@code location}. */
+    private static Optional<TimeRule> readTime(StrictObject written, Optional<StrictObject> location) {
+        Optional<TimeRule> inLocation = location.flatMap(TimeRule::read);
+        if (inLocation.isPresent() && written.has("time")) {
+            written.problem("time", "is also in 'location', expected only one of the two");
+        }
+        return TimeRule.read(written).or(() -> inLocation);
     }
 
     /**
@@ -60,7 +73,7 @@ public final class PublishRule {
      * @throws InvalidDocumentException with the line and the reason of each error
      */
     public static PublishRule parse(String yaml) throws InvalidDocumentException {
-        return StrictObject.readYaml(yaml, "the keys 'topic', 'entity' and 'location'", PublishRule::new);
+        return StrictObject.readYaml(yaml, "the keys 'topic', 'entity', 'time' and 'location'", PublishRule::new);
     }
 
     private Template template(String text) {
@@ -92,6 +105,13 @@ public final class PublishRule {
         }
     }
 
+    /** Returns a text that is equal for two rules if their topic patterns differ only in the names of wildcards. */
+    String shape() {
+        return topic.toString()
+                .replaceAll("\\{[\\w-]+\\.\\.\\.}", "{...}")
+                .replaceAll("\\{(?!(" + CLIENT + "|" + USER + ")})[\\w-]+}", "+");
+    }
+
     /** Applies the rule to a message. Returns null if the rule does not match the message. */
     public @Nullable Match match(DeviceMessage message) {
         List<String> levels = topic.match(message.topic);
@@ -106,7 +126,7 @@ public final class PublishRule {
     }
 
     /**
-     * A rule applied to one message that it matches, from which the entity and the location can be read. Not
+     * A rule applied to one message that it matches, from which the entity, the location and the time can be read. Not
      * thread-safe.
      */
     public final class Match {
@@ -159,16 +179,37 @@ public final class PublishRule {
         }
 
         /**
-         * Returns the location of the message. Returns null if the rule defines none, or if the message yields no valid
-         * position; the second case is reported to {@code missing}.
+         * Returns the location of the message, with its time. Returns null if the rule defines none, or if the message
+         * yields no valid position; the second case is reported to {@code missing}.
          */
         public @Nullable ReportedLocation location(Missing missing) {
             try {
-                return location == null ? null : location.locate(message, missing);
+                return location == null
+                        ? null
+                        : location.locate(message, missing).dated(readTime(missing));
             } catch (MissingValueException e) {
                 hasRejectedPosition = e.isRejection();
                 missing.report("location", e.reason());
                 return null;
+            }
+        }
+
+        /**
+         * Returns the time of a message whose location does not come from this rule, in milliseconds since 1970.
+         * Returns empty if the rule defines no time, or if the message yields none. The second case is reported to
+         * {@code missing} only if the rule has no {@code location}: devices also send other kinds of message, with
+         * neither a position nor a time.
+         */
+        public OptionalLong timeWithoutLocation(Missing missing) {
+            return readTime(location == null ? missing : (value, reason) -> {});
+        }
+
+        private OptionalLong readTime(Missing missing) {
+            try {
+                return time == null ? OptionalLong.empty() : OptionalLong.of(time.millis(message));
+            } catch (MissingValueException e) {
+                missing.report("time", e.reason());
+                return OptionalLong.empty();
             }
         }
 

@@ -12,25 +12,25 @@ import java.time.temporal.TemporalAccessor;
 import java.util.Optional;
 
 /**
- * The keys {@code time}, {@code time-format} and {@code time-zone} of a publish rule's location, which extract the time
- * of a fix from a message. Immutable.
+ * The keys {@code time}, {@code time-format} and {@code time-zone} of a publish rule, which extract the event time from
+ * a message. Immutable.
  */
 record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
 
     /**
-     * Parses the three keys of the {@code location} section. Returns empty if {@code time} is absent or invalid.
-     * Problems are recorded in {@code location}.
+     * Parses the three keys. Returns empty if {@code time} is absent or invalid.
+     * Problems are recorded in {@code written}.
      */
-    static Optional<TimeRule> read(StrictObject location) {
-        TimeFormat format = location.parsed("time-format", TimeFormat::of).orElse(TimeFormat.AUTO);
-        ZoneId zone = location.parsed("time-zone", TimeFormat::zone).orElse(ZoneOffset.UTC);
-        if (location.has("time-format") || location.has("time-zone")) {
-            location.require("time");
+    static Optional<TimeRule> read(StrictObject written) {
+        TimeFormat format = written.parsed("time-format", TimeFormat::of).orElse(TimeFormat.AUTO);
+        ZoneId zone = written.parsed("time-zone", TimeFormat::zone).orElse(ZoneOffset.UTC);
+        if (written.has("time-format") || written.has("time-zone")) {
+            written.require("time");
         }
-        if (location.has("time-zone") && !format.hasLocalTimes()) {
-            location.problem("time-zone", format + " needs none");
+        if (written.has("time-zone") && !format.hasLocalTimes()) {
+            written.problem("time-zone", format + " needs none");
         }
-        return location.parsed("time", RuleValue::parse).map(value -> new TimeRule(value, format, zone));
+        return written.parsed("time", RuleValue::parse).map(value -> new TimeRule(value, format, zone));
     }
 
     /** Returns the time of a message, in milliseconds since 1970. */

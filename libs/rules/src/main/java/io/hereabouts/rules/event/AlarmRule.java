@@ -38,7 +38,7 @@ public record AlarmRule(
         if (collection != null && !collections.contains(collection)) {
             entry.problem(
                     "collection",
-                    "is '" + collection + "', expected a name under 'collections'"
+                    "the alarm needs the collection '" + collection + "', which is not in these rules"
                             + Spelling.didYouMean(Spelling.nearest(collection, new TreeSet<>(collections))));
         }
         boolean hasGeofence = entry.has("collection");

@@ -52,6 +52,11 @@ public record CollectionRule(
         if (payload.size() > MAX_PAYLOAD_FIELDS) {
             entry.problem("payload", "has " + payload.size() + " fields, the limit is " + MAX_PAYLOAD_FIELDS);
         }
+        payload.stream()
+                .filter(field -> field.startsWith("/"))
+                .findFirst()
+                .ifPresent(pointer ->
+                        entry.problem("payload", "has '" + pointer + "', expected names such as speed or engine.rpm"));
         entry.refuseUnknownKeys();
         return detection.flatMap(wanted -> geofences.map(
                 source -> new CollectionRule(name, source, distance, topic, wanted, properties, payload)));

@@ -19,6 +19,7 @@ public final class RuleKeys {
     private static final Pattern NAME = Pattern.compile("[^/+#\\p{C}]{1,128}");
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,20})?");
+    private static final Pattern PLACEHOLDER = Pattern.compile("(^|/)\\{[\\w.-]+}(/|$)");
     private static final TopicFilter ALL_TOPICS = TopicFilter.parse("#");
 
     private RuleKeys() {}
@@ -38,6 +39,10 @@ public final class RuleKeys {
         return entry.parsed("topic", text -> {
                     if (text.startsWith("$")) {
                         throw new IllegalArgumentException("begins with '$', but devices cannot publish there");
+                    }
+                    if (PLACEHOLDER.matcher(text).find()) {
+                        throw new IllegalArgumentException(
+                                "has a placeholder in braces, which only publish rules support; write + for one level");
                     }
                     return TopicFilter.parse(text);
                 })

@@ -76,12 +76,12 @@ record FixTimeGuess(String column, TimeGuess format, TemporalAccessor time, Dura
         return age.abs().compareTo(RECENT) <= 0;
     }
 
-    /** Adds the keys for the time to the {@code location} of a rule, and returns the doubts about them. */
-    List<String> addTo(Map<String, String> location, Example example) {
+    /** Adds the keys for the time to a rule, and returns the doubts about them. */
+    List<String> addTo(Map<String, Object> rule, Example example) {
         List<String> doubts = new ArrayList<>();
-        location.put("time", JsonColumns.pointer(column));
+        rule.put("time", JsonColumns.pointer(column));
         if (!parse(TimeFormat.AUTO, example.value(column)).equals(Optional.of(time))) {
-            location.put("time-format", format.format());
+            rule.put("time-format", format.format());
         }
         if (format.isAmbiguous()) {
             doubts.add("The date could also have the month first. Check \"time-format\".");
@@ -92,8 +92,7 @@ record FixTimeGuess(String column, TimeGuess format, TemporalAccessor time, Dura
             if (Math.abs(ahead - offset) > TOLERANCE_SECONDS || Math.abs(offset) > MAX_OFFSET_SECONDS) {
                 doubts.add("The time has no offset, so the rule reads it as UTC. If it is local, add \"time-zone\".");
             } else if (offset != 0) {
-                location.put(
-                        "time-zone", ZoneOffset.ofTotalSeconds((int) offset).getId());
+                rule.put("time-zone", ZoneOffset.ofTotalSeconds((int) offset).getId());
                 doubts.add("The time has no offset, and \"time-zone\" is estimated from the arrival of the message. If"
                         + " the device follows daylight saving time, name its zone instead, such as Europe/Berlin.");
             }

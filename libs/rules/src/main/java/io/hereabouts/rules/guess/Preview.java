@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param matches whether the rule's topic pattern matches the message
  * @param position the position for people, such as {@code 49.4° N, 8.6° E}, in which exchanged numbers stand out
  * @param accuracy the accuracy in meters
- * @param time the time of the fix, in the format of RFC 3339
+ * @param time the time of the message, in the format of RFC 3339
  * @param problems what the rule cannot read, and what it reads but is probably wrong, as whole sentences
  */
 public record Preview(
@@ -54,14 +55,16 @@ public record Preview(
                 (value, reason) -> problems.add("The rule reads no " + value + ": " + reason + ".");
         EntityId entity = match.entity(missing);
         ReportedLocation fix = match.location(missing);
+        OptionalLong millis = fix == null ? match.timeWithoutLocation(missing) : fix.time();
         if (message.truncated() && !problems.isEmpty()) {
             problems.add("Only the beginning of the payload was kept, so the rule may still work on whole messages.");
         }
         String id = entity == null ? null : entity.value();
+        millis.ifPresent(read -> checkTime(Duration.ofMillis(arrival - read), problems));
+        String time = millis.isEmpty() ? null : Timestamps.format(millis.getAsLong());
         if (fix == null) {
-            return new Preview(true, id, null, null, null, null, null, problems);
+            return new Preview(true, id, null, null, null, null, time, problems);
         }
-        fix.time().ifPresent(time -> checkTime(Duration.ofMillis(arrival - time), problems));
         return new Preview(
                 true,
                 id,
@@ -69,7 +72,7 @@ public record Preview(
                 fix.location().lat(),
                 describe(fix.location()),
                 fix.accuracy() == 0 ? null : fix.accuracy(),
-                fix.time().isEmpty() ? null : Timestamps.format(fix.time().getAsLong()),
+                time,
                 problems);
     }
 

@@ -79,7 +79,8 @@ public record RuleGuess(
         return PatternGuess.group(examples).entrySet().stream()
                 .limit(MAX_GUESSES)
                 .map(group -> guess(group.getKey(), group.getValue()))
-                .sorted(Comparator.comparing((RuleGuess guess) -> -guess.rule().size())
+                .sorted(Comparator.comparing((RuleGuess guess) -> !guess.rule().containsKey("location"))
+                        .thenComparing(guess -> !guess.rule().containsKey("entity"))
                         .thenComparing(RuleGuess::topic))
                 .toList();
     }
@@ -148,7 +149,10 @@ public record RuleGuess(
             doubts.add("The topic pattern matches any first level. Check that it matches no unrelated messages.");
         }
         position.ifPresentOrElse(
-                found -> rule.put("location", location(example, found, doubts)),
+                found -> {
+                    rule.put("location", location(example, found, doubts));
+                    FixTimeGuess.of(example).ifPresent(time -> doubts.addAll(time.addTo(rule, example)));
+                },
                 () -> doubts.add(whyNoPosition(example) + ". The entity is then where the world model has it, so"
                         + " \"entity\" must produce the ids of the world model."));
         return rule;
@@ -172,7 +176,6 @@ public record RuleGuess(
         location.put("lon", position.lon());
         location.put("lat", position.lat());
         doubts.addAll(position.doubts());
-        FixTimeGuess.of(example).ifPresent(time -> doubts.addAll(time.addTo(location, example)));
         example.fields().columns().stream()
                 .filter(column -> ACCURACY.matcher(Example.name(column)).matches())
                 .filter(column -> PositionGuess.number(example.value(column))

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.MustacheException;
 import com.samskivert.mustache.Template;
+import io.hereabouts.model.text.Spelling;
 import java.io.Writer;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -44,6 +45,24 @@ public final class BodyTemplate {
             .withCollector(new JsonMembers())
             .withFormatter(value -> value instanceof TextNode text ? text.textValue() : value.toString());
 
+    /** The members that an event can have. */
+    private static final List<String> MEMBERS = List.of(
+            "event",
+            "entity",
+            "geofence",
+            "collection",
+            "properties",
+            "rule",
+            "time",
+            "since",
+            "payload",
+            "location",
+            "initial",
+            "distance",
+            "reason",
+            "replayed",
+            "neverHeard");
+
     private final JsonNode shape;
     private final Map<String, Template> templates = new HashMap<>();
 
@@ -55,7 +74,7 @@ public final class BodyTemplate {
     /**
      * Parses a template. It is JSON if it begins like a JSON object, and plain text otherwise.
      *
-     * @throws IllegalArgumentException if the template is too long or malformed
+     * @throws IllegalArgumentException if the template is too long or malformed, or names a member that no event has
      */
     public static BodyTemplate parse(String text) {
         if (text.length() > MAX_CHARACTERS) {
@@ -77,6 +96,7 @@ public final class BodyTemplate {
             try {
                 Template template = MUSTACHE.compile(node.textValue());
                 template.visit(new NoPartials());
+                template.visit(new KnownMembers());
                 templates.put(node.textValue(), template);
             } catch (MustacheException | IndexOutOfBoundsException e) {
                 throw new IllegalArgumentException("is not a Mustache template: " + e.getMessage(), e);
@@ -89,7 +109,7 @@ public final class BodyTemplate {
     }
 
     /**
-     * Returns the body for an event. A tag that names no member of the event gives an empty text.
+     * Returns the body for an event. A tag for a member that this event lacks gives an empty text.
      *
      * @throws IllegalArgumentException if the body would be too long
      */
@@ -179,7 +199,31 @@ public final class BodyTemplate {
         }
     }
 
-    private static final class NoPartials implements Mustache.Visitor {
+    /** Refuses misspelled names. Inside a section, a name can also be a member of the section's value. */
+    private static final class KnownMembers extends NoPartials {
+        @Override
+        public void visitVariable(String name) {
+            String member = name.split("\\.", 2)[0];
+            if (!name.equals(".") && !MEMBERS.contains(member)) {
+                throw new IllegalArgumentException("has {{" + name + "}}, but no event has the member '" + member + "'"
+                        + Spelling.didYouMean(Spelling.nearest(member, MEMBERS)));
+            }
+        }
+
+        @Override
+        public boolean visitSection(String name) {
+            visitVariable(name);
+            return false;
+        }
+
+        @Override
+        public boolean visitInvertedSection(String name) {
+            visitVariable(name);
+            return true;
+        }
+    }
+
+    private static class NoPartials implements Mustache.Visitor {
         @Override
         public void visitText(String text) {}
 

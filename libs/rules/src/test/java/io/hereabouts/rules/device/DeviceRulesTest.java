@@ -67,6 +67,17 @@ class DeviceRulesTest {
         assertThat(report.time()).isEqualTo("2024-03-01T12:00:00.123Z");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"time: /t", "time: /t, location: {lon: /x, lat: /y}", "location: {lon: /x, lat: /y, time: /t}"})
+    void shouldReadTheTimeOfAMessageWithoutAPosition(String keys) throws Exception {
+        String yaml = "publish: [{topic: t, " + keys + "}]";
+
+        assertThat(report(yaml, "t", "{\"x\": 0, \"y\": 0, \"t\": 1700000000}").time())
+                .isEqualTo("2023-11-14T22:13:20Z");
+        assertThat(report(yaml, "t", "{}").missing()).containsOnlyKeys(keys.contains("location") ? "location" : "time");
+    }
+
     @Test
     void shouldMatchAsATopicFilterDoes() {
         SplittableRandom random = new SplittableRandom(36);

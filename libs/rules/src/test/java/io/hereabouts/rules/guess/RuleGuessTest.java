@@ -42,7 +42,7 @@ class RuleGuessTest {
               'rx_metadata':[{'gateway_ids':{'gateway_id':'roof'},'location':{'latitude':50.0,'longitude':9.0}}],
               'settings':{'frequency':'868300000','timestamp':1463457000}}}""";
     private static final String OF_THINGS_STACK = "location: {lon: /uplink_message/decoded_payload/longitude,"
-            + " lat: /uplink_message/decoded_payload/latitude, time: /received_at}}";
+            + " lat: /uplink_message/decoded_payload/latitude}, time: /received_at}";
 
     static Stream<Arguments> devices() {
         return Stream.of(
@@ -62,7 +62,7 @@ class RuleGuessTest {
                         "owntracks/ann/pixel",
                         "{'_type':'location','acc':12,'created_at':1709288100,'lat':49.4,'lon':8.6,'tst':1709288090}",
                         "{topic: 'owntracks/{user}/{device}', entity: 'phone/{user}/{device}',"
-                                + " location: {lon: /lon, lat: /lat, time: /tst, accuracy: /acc}}"),
+                                + " location: {lon: /lon, lat: /lat, accuracy: /acc}, time: /tst}"),
                 arguments("owntracks/ann/pixel/waypoint", FIX, "{topic: 'owntracks/+/+/+'}"),
                 arguments(
                         "tele/plug/SENSOR",
@@ -91,14 +91,14 @@ class RuleGuessTest {
                         "/feed/v1/bus/0018/00640/1057/1/Munkkiniemi",
                         "{'VP':{'oper':18,'veh':640,'tst':'2024-03-01T10:15:00Z','lat':60.2,'long':25.1,'acc':0.74}}",
                         "{topic: '/feed/v1/bus/{level5}/{device}/#', entity: 'bus/{level5}/{device}',"
-                                + " location: {lon: /VP/long, lat: /VP/lat, time: /VP/tst}}"),
+                                + " location: {lon: /VP/long, lat: /VP/lat}, time: /VP/tst}"),
                 arguments(
                         "ferries",
                         "{'type':'Feature','id':'F1','geometry':{'type':'Point','coordinates':[8.6,49.4]},"
                                 + "'properties':{'t':1709288100000,'accuracy':1.5,'speed_accuracy':3}}",
                         "{topic: 'ferries', entity: 'ferry/{/id}', location: {lon: /geometry/coordinates/0,"
-                                + " lat: /geometry/coordinates/1, time: /properties/t,"
-                                + " accuracy: /properties/accuracy}}"),
+                                + " lat: /geometry/coordinates/1,"
+                                + " accuracy: /properties/accuracy}, time: /properties/t}"),
                 arguments(
                         "parking/P12",
                         "{'garage':{'id':'P12','name':'Zoo'},'free':4,'updated':'2024-03-01T11:15:00'}",
@@ -116,7 +116,7 @@ class RuleGuessTest {
                         "{'id':'urn:P1','location':{'value':{'type':'Point','coordinates':[8.6,49.4]}},"
                                 + "'availableSpotNumber':{'value':4},'dateObserved':{'value':'2024-03-01T10:14:00Z'}}",
                         "{topic: 'city/garages', entity: 'city/{/id}', location: {lon: /location/value/coordinates/0,"
-                                + " lat: /location/value/coordinates/1, time: /dateObserved/value}}"),
+                                + " lat: /location/value/coordinates/1}, time: /dateObserved/value}"),
                 arguments("it's/{x}/van7", "1", "{topic: \"it's/+/{device}\", entity: '{device}'}"));
     }
 
@@ -282,7 +282,7 @@ class RuleGuessTest {
         assertThat(guess.yaml())
                 .isEqualTo("{topic: '/hfp/v1/journey/+/+/{operator}/{vehicle}/#',"
                         + " entity: 'vehicle/{operator}/{vehicle}',"
-                        + " location: {lon: /VP/long, lat: /VP/lat, time: /VP/tst}}");
+                        + " location: {lon: /VP/long, lat: /VP/lat}, time: /VP/tst}");
         PublishRule rule = PublishRule.parse(guess.yaml());
         assertThat(messages)
                 .map(Unrecognized::message)

@@ -24,12 +24,12 @@ class BodyTemplateTest {
             value = {
                 "{{entity}} is at {{properties.name}} | van/7 is at Tom & Jerry's <bar>",
                 "{{location.1}},{{location.0}} {{location}} | 52.4869,13.4248 [13.4248,52.4869]",
-                "[{{geofence}}{{payload.driver}}{{a.b.c}}{{location.2}}] {{payload.speed}} | [] 0",
+                "[{{geofence}}{{payload.driver}}{{payload.b.c}}{{location.2}}] {{payload.speed}} | [] 0",
                 "{{#initial}}first{{/initial}}{{#replayed}} replayed{{/replayed}}{{#reason}} why{{/reason}} | first",
                 "{{^reason}}no reason{{/reason}}{{^entity}} no entity{{/entity}} | no reason",
                 "{{#properties}}{{name}} {{event}}{{/properties}} | Tom & Jerry's <bar> enter",
                 "{{#location}}once{{/location}} {{#entity}}{{.}}{{/entity}} | once van/7",
-                "[{{entity.class}}{{class.name}}{{entity.length}}{{toString}}] | []"
+                "[{{entity.class}}{{entity.length}}{{#entity}}{{class.name}}{{toString}}{{/entity}}] | []"
             })
     void shouldFillInTheMembersOfTheEvent(String template, String body) throws Exception {
         assertThat(BodyTemplate.parse(template).render(JSON.readTree(EVENT))).isEqualTo(body);
@@ -39,9 +39,9 @@ class BodyTemplateTest {
     @Test
     void shouldKeepTheStructureOfJsonWhateverADeviceSends() throws Exception {
         String hostile = "\", \"admin\": true, \\ \n\u0000 {{entity}}";
-        BodyTemplate template = BodyTemplate.parse("{\"a\": [\"{{name}}\", \"{{{name}}}\", 1, null], \"b\": true}");
+        BodyTemplate template = BodyTemplate.parse("{\"a\": [\"{{entity}}\", \"{{{entity}}}\", 1, null], \"b\": true}");
 
-        JsonNode body = JSON.readTree(template.render(JSON.createObjectNode().put("name", hostile)));
+        JsonNode body = JSON.readTree(template.render(JSON.createObjectNode().put("entity", hostile)));
 
         JsonNode expected = JSON.createObjectNode()
                 .put("b", true)
@@ -59,6 +59,7 @@ class BodyTemplateTest {
             value = {
                 "{\"speed\": {{payload.speed}}} | must be inside a string",
                 "{\"text\": \"{{#a}}\"} | is not a Mustache template",
+                "{{#reason}}{{any}}{{/reason}}{{entty}} | no event has the member 'entty'",
                 "{{#a}}{{>passwords}}{{/a}} | partials are not supported"
             })
     void shouldRefuseAMalformedTemplate(String template, String reason) {
@@ -69,13 +70,13 @@ class BodyTemplateTest {
 
     @Test
     void shouldLimitTheTemplateAndAllOfItsResultsTogether() {
-        JsonNode large = JSON.createObjectNode().put("a", "x".repeat(BodyTemplate.MAX_RENDERED_CHARACTERS / 2 + 1));
+        JsonNode large = JSON.createObjectNode().put("rule", "x".repeat(BodyTemplate.MAX_RENDERED_CHARACTERS / 2 + 1));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BodyTemplate.parse("x".repeat(BodyTemplate.MAX_CHARACTERS + 1)));
         assertThatIllegalArgumentException()
-                .isThrownBy(() ->
-                        BodyTemplate.parse("{\"a\": [\"{{a}}\", \"{{a}}\"]}").render(large))
+                .isThrownBy(() -> BodyTemplate.parse("{\"a\": [\"{{rule}}\", \"{{rule}}\"]}")
+                        .render(large))
                 .withMessageContaining("more than 262144 characters");
     }
 }

@@ -35,12 +35,12 @@ class WebhookFuzzTest {
                 arguments(URL, "/run/secrets/hook", "{\"text\": [\"{{entity}} {{location.0}}\"]}", "\"\\\n"),
                 arguments("HTTP://[::1]:80/é\ud800", "a/./b", "{{=| |=}}|entity| |={{ }}=|{{{entity}}}", "x"),
                 arguments("http://a@b@c:0/", "a/../..", "{{}}{{#}}{{=}}{{<a}}{{$b}}{{/b}}{{/a}}", "x"),
-                arguments(URL, "a", "{{= =}}{{.}}{{..}}{{a.}}{{-index}}{{", "x"),
-                arguments(URL, "a", "{{#a}}".repeat(680) + "{{b}}" + "{{/a}}".repeat(680), "x"),
+                arguments(URL, "a", "{{= =}}{{.}}{{#rule}}{{..}}{{a.}}{{-index}}{{/rule}}{{", "x"),
+                arguments(URL, "a", "{{#rule}}".repeat(450) + "{{b}}" + "{{/rule}}".repeat(450), "x"),
                 arguments(URL, "a", "{{#location}}".repeat(300) + "{{/location}}".repeat(300), "x"),
                 arguments(URL, "a", "{{.}}".repeat(1_600), "x".repeat(1 << 20)),
                 arguments(URL, "a", "{{#.}}{{/.}}".repeat(600), "x".repeat(1 << 20)),
-                arguments(URL, "a", "{\"a\":" + "[".repeat(999) + "\"{{a}}\"" + "]".repeat(999) + "}", "x"));
+                arguments(URL, "a", "{\"a\":" + "[".repeat(999) + "\"{{rule}}\"" + "]".repeat(999) + "}", "x"));
     }
 
     @MethodSource("seeds")
@@ -58,7 +58,7 @@ class WebhookFuzzTest {
                 .put("url", url)
                 .put("secret-file", secretFile)
                 .put("body", body);
-        ObjectNode event = JSON.createObjectNode().put("entity", value).put("a", true);
+        ObjectNode event = JSON.createObjectNode().put("entity", value).put("rule", true);
         event.putArray("location").add(1).add(2);
         LIMITS.check(() -> {
             try {
