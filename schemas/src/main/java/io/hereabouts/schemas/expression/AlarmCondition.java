@@ -3,7 +3,6 @@ package io.hereabouts.schemas.expression;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
-import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
@@ -111,13 +110,7 @@ public final class AlarmCondition {
         public Verdict test(AlarmCondition condition, Map<String, String> geofence) {
             long size = Math.max(message.size(), condition.readsGeofence ? EntityFilter.size(geofence) : 0);
             budget -= condition.passes() * Math.max(MIN_CHARGED_SIZE, size);
-            try {
-                return budget >= 0 && condition.compiled.program().eval(with(geofence)) instanceof Boolean holds
-                        ? (holds ? Verdict.TRUE : Verdict.FALSE)
-                        : Verdict.FAILED;
-            } catch (CelEvaluationException e) {
-                return Verdict.FAILED;
-            }
+            return budget >= 0 ? condition.compiled.test(with(geofence)) : Verdict.FAILED;
         }
 
         private CelVariableResolver with(Map<String, String> geofence) {

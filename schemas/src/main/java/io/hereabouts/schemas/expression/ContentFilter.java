@@ -3,8 +3,6 @@ package io.hereabouts.schemas.expression;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.cel.common.types.SimpleType;
-import dev.cel.runtime.CelEvaluationException;
-import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.schemas.avro.UserProperty;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -92,16 +90,6 @@ public final class ContentFilter {
         return compiled.identifiers().contains("topic");
     }
 
-    Verdict evaluate(CelVariableResolver message) {
-        try {
-            return compiled.program().eval(message) instanceof Boolean holds
-                    ? (holds ? Verdict.TRUE : Verdict.FALSE)
-                    : Verdict.FAILED;
-        } catch (CelEvaluationException e) {
-            return Verdict.FAILED;
-        }
-    }
-
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ContentFilter that && expression.equals(that.expression);
@@ -173,7 +161,7 @@ public final class ContentFilter {
 
         /** Evaluates a filter on this message, or returns the result of an earlier evaluation of an equal filter. */
         public Verdict test(ContentFilter filter) {
-            return verdicts.computeIfAbsent(filter, absent -> absent.evaluate(variables));
+            return verdicts.computeIfAbsent(filter, absent -> absent.compiled.test(variables));
         }
     }
 }

@@ -26,6 +26,7 @@ import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelStandardFunctions;
 import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.model.text.Spelling;
+import io.hereabouts.schemas.expression.ContentFilter.Verdict;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -96,10 +97,23 @@ final class Language {
      */
     record Compiled(
             CelRuntime.Program program,
+            Shortcut shortcut,
             long passes,
             CelType resultType,
             Set<String> identifiers,
             Set<String> propertiesRead) {
+
+        /** Evaluates a Boolean expression. */
+        Verdict test(CelVariableResolver variables) {
+            try {
+                Object result = shortcut.evaluate(variables);
+                return (result == null ? program.eval(variables) : result) instanceof Boolean holds
+                        ? (holds ? Verdict.TRUE : Verdict.FALSE)
+                        : Verdict.FAILED;
+            } catch (CelEvaluationException e) {
+                return Verdict.FAILED;
+            }
+        }
 
         /** Estimates the maximum CPU time of an evaluation whose largest variable has {@code size} bytes. */
         long worstCaseNanos(int size) {
@@ -238,6 +252,7 @@ final class Language {
             }
             return new Compiled(
                     cel.createProgram(tree),
+                    Shortcut.of(tree.getExpr()),
                     passes,
                     tree.getResultType(),
                     identifiersOf(tree),

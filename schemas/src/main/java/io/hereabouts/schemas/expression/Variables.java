@@ -142,7 +142,8 @@ final class Variables implements CelVariableResolver {
             return node.valueStream().map(this::value).toList();
         }
         if (node.isNumber()) {
-            return node.doubleValue();
+            // The addition turns -0.0 into 0.0, because CEL's interpreter takes -0.0 to be less than the integer 0.
+            return node.doubleValue() + 0.0;
         }
         if (node.isBoolean()) {
             return node.booleanValue();

@@ -50,6 +50,11 @@ class ContentFilterTest {
         assertThat(ContentFilter.compile("payload == -1")).isNotSameAs(first).isEqualTo(first);
     }
 
+    @Test
+    void shouldTakeNegativeZeroForZero() {
+        assertThat(test("!(payload < 0) && payload == 0", "-0.0")).isEqualTo(ContentFilter.Verdict.TRUE);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
