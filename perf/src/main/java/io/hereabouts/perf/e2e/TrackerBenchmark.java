@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -76,6 +77,7 @@ final class TrackerBenchmark extends Benchmark {
     private static final GeometryFactory GEOMETRIES = new GeometryFactory();
     private static final Duration TRACKER_TIMEOUT = Duration.ofMinutes(2);
     private static final long LAG_POLL_MILLIS = 20;
+    private static final Duration BURST = Duration.ofMillis(200);
 
     /**
      * The location of the site that is imported last, far from all others. An event for this site shows that the
@@ -251,8 +253,8 @@ final class TrackerBenchmark extends Benchmark {
         movingStack.awaitEvent("moving", "moving/probe-1", "moving/probe-2");
         FleetLoad amongSites = load(fixedStack.fixture, "fixed", Mode.ANY_EVENTS, fleet);
         FleetLoad amongVehicles = load(movingStack.fixture, "moving", Mode.ANY_EVENTS, fleet);
-        Candidate fixed = new Candidate("fixes, fixed geofences", 1, tracking(amongSites, fixedStack));
-        Candidate moving = new Candidate("fixes, moving geofences", 1, tracking(amongVehicles, movingStack));
+        Candidate fixed = new Candidate("fixes, fixed geofences", 1, keepingPace(amongSites, fixedStack));
+        Candidate moving = new Candidate("fixes, moving geofences", 1, keepingPace(amongVehicles, movingStack));
         takeTurns(List.of(fixed, moving));
 
         result.figure(fixed.measurement());
@@ -308,7 +310,24 @@ final class TrackerBenchmark extends Benchmark {
         return duration -> {
             long begin = System.nanoTime();
             long fixes = load.publishFor(duration);
-            stack.awaitTracker();
+            stack.awaitTracker(0);
+            return fixes * 1e9 / (System.nanoTime() - begin);
+        };
+    }
+
+    /**
+     * Like {@link #tracking}, for a load that awaits no events. Such a load would outrun the tracker, which does less
+     * work for each fix during a backlog. It therefore pauses while the tracker lags by more than the window.
+     */
+    private Run keepingPace(FleetLoad load, TrackedStack stack) {
+        return duration -> {
+            long begin = System.nanoTime();
+            long fixes = 0;
+            while (System.nanoTime() - begin < duration.toNanos()) {
+                fixes += load.publishFor(BURST);
+                stack.awaitTracker(window);
+            }
+            stack.awaitTracker(0);
             return fixes * 1e9 / (System.nanoTime() - begin);
         };
     }
@@ -323,15 +342,20 @@ final class TrackerBenchmark extends Benchmark {
             long begin = System.nanoTime();
             double rate = load.publishFor(duration) * 1e9 / (System.nanoTime() - begin);
             if (stack != null) {
-                stack.awaitTracker();
+                stack.awaitTracker(0);
             }
             return rate;
         };
     }
 
     private void takeTurns(List<Candidate> candidates) throws IOException, MeasurementException, InterruptedException {
+        List<Candidate> order = new ArrayList<>(candidates);
         for (int round = warmUp > 0 ? 0 : 1; round <= rounds; round++) {
-            for (Candidate each : candidates) {
+            if (round > 1) {
+                // The order alternates, so that stacks that are still getting faster favor no candidate.
+                Collections.reverse(order);
+            }
+            for (Candidate each : order) {
                 double rate = each.run.during(
                         round == 0
                                 ? Duration.ofSeconds(warmUp).dividedBy(each.loadsOfStack)
@@ -410,15 +434,15 @@ final class TrackerBenchmark extends Benchmark {
             }
         }
 
-        /** Waits until the tracker has committed all publications. */
-        void awaitTracker() throws MeasurementException, InterruptedException {
+        /** Waits until the tracker has committed all publications, except for at most {@code lag} of them. */
+        void awaitTracker(long lag) throws MeasurementException, InterruptedException {
             long end = System.nanoTime() + TRACKER_TIMEOUT.toNanos();
             try {
                 while (new ConsumerGroups(admin)
                                 .lag(
                                         wiring.topics().trackerGroup(),
                                         wiring.topics().publications())
-                        > 0) {
+                        > lag) {
                     if (System.nanoTime() - end > 0) {
                         throw new MeasurementException(
                                 "the tracker has not caught up within " + TRACKER_TIMEOUT.toSeconds() + " s");
