@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one entity, with the rules by which publications and timers change it. An instance is a working copy for
  * one publication or timer check: the caller changes it, and then either stores {@link #toRecord} and publishes
- * {@link #events}, or discards both. It uses no clock and no I/O. Times are epoch milliseconds. Not thread-safe.
+ * {@link #events}, or discards both. It uses no clock and no I/O, but can wait for the positions of
+ * moving geofences. Times are epoch milliseconds. Not thread-safe.
  */
 final class EntityTrack {
 
@@ -211,11 +212,6 @@ final class EntityTrack {
         alarms.reconcile(TrackerEvent.STALE);
     }
 
-    /** Returns how far the positions must be complete for {@link #exitStale} to end a visit, or {@link #NEVER}. */
-    long nextStale(Uptime uptime) {
-        return live.nextStale(uptime);
-    }
-
     boolean isDwellDue(Uptime uptime) {
         return live.nextDue(uptime) <= uptime.until();
     }
@@ -239,7 +235,9 @@ final class EntityTrack {
      * {@link #NEVER} if no timer is running.
      */
     long nextDue(Uptime uptime) {
-        return Math.min(live.nextDue(uptime), Math.min(silence.nextDue(uptime), alarms.nextDue(uptime)));
+        return Math.min(
+                Math.min(live.nextDue(uptime), live.nextStale(uptime)),
+                Math.min(silence.nextDue(uptime), alarms.nextDue(uptime)));
     }
 
     private boolean isHeard() {

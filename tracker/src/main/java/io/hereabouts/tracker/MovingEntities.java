@@ -1,24 +1,33 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.event.Fix;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.GeofenceSource;
-import io.hereabouts.runtime.state.Position;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.kafka.WillHeader;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.tracker.Trail.Position;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last positions of the entities that are moving geofences, as the Kafka topic {@code state} has them, and the
- * {@link MovingGeofences} of each collection. All tasks of a tracker share an instance.
+ * The {@link MovingGeofences} of all collections, which all tasks of a tracker share. Their positions are known for a
+ * span of time: from the <em>horizon</em>, before which no task has anything left to do, until the time to which all
+ * partitions of {@code publications} have been read. Each task can thus test a fix against the positions of its own
+ * time, however far the tasks are behind.
  *
- * <p>An old position is kept, because only the tracker's timers may decide that it is stale, but it leaves the spatial
- * indexes. Times are epoch milliseconds. Only one thread may call {@link #apply}, {@link #reindex} and {@link #clear};
- * the other methods are thread-safe.
+ * <p>Times are Kafka's append times in epoch milliseconds. Only one thread may call {@link #startAt}, {@link #apply}
+ * and {@link #trim}; the other methods are thread-safe.
  */
 final class MovingEntities {
 
@@ -32,41 +41,51 @@ final class MovingEntities {
         MovingEntities follow(List<CollectionRule> rules) throws InterruptedException;
     }
 
+    /**
+     * The limits for all collections together.
+     *
+     * @param positions the positions of all geofences, of about 50 bytes each; at least twice {@code geofences}
+     * @param patience how long a task waits for positions
+     */
+    record Limits(int geofences, int positions, Duration patience) {
+        static final Limits DEFAULT = new Limits(200_000, 2_000_000, Duration.ofSeconds(20));
+    }
+
     /** The instance for rules without moving geofences. */
-    static final MovingEntities NONE = new MovingEntities(List.of(), Duration.ZERO, 0);
+    static final MovingEntities NONE = new MovingEntities(List.of(), Duration.ZERO, Limits.DEFAULT, 0);
 
-    /** The maximum number of geofences in the indexes of all collections together. Each takes about a kilobyte. */
-    static final int MAX_GEOFENCES = 200_000;
+    /** The time by which the positions may be behind a fix. An index can be another second behind. */
+    private static final long MAX_LAG = 800;
 
-    /** The time after which a fix that a tracker has processed is certain to be readable in {@code state}. */
-    private static final long WRITE_DELAY_MILLIS = 2_000;
+    /** The time by which the timers of a task can be behind its publications. */
+    private static final long TIMER_LAG = 30_000;
 
-    private final long maxAge;
-    private final int maxGeofences;
     private final List<MovingGeofences> collections = new ArrayList<>();
-    private final Map<String, Position> positions = new ConcurrentHashMap<>();
-
-    /** False until the first {@link #reindex}, so that loading does not move geofences along their whole history. */
-    private volatile boolean isIndexed;
-
-    /** When Kafka stored the newest publication that has set a position. */
-    private volatile long newest;
-
+    private final long maxAge;
+    private final Limits limits;
+    private final long createdAt;
+    private final AtomicLong requested = new AtomicLong();
+    private volatile Uptime processed = Uptime.NONE;
+    private volatile long horizon;
     private volatile long completeUntil;
 
-    // The remaining fields are guarded by this object's monitor.
-    private long processedUntil;
-    private long processedAt;
+    /** The time that a task has awaited in vain. Guarded by this object's monitor. */
+    private long overdue;
+
+    private long newest;
+    private long positions;
 
     /** Creates an instance without positions for those of the rules that have moving geofences. */
-    MovingEntities(List<CollectionRule> rules, Duration maxAge, int maxGeofences) {
+    MovingEntities(List<CollectionRule> rules, Duration maxAge, Limits limits, long now) {
         this.maxAge = maxAge.toMillis();
-        this.maxGeofences = maxGeofences;
+        this.limits = limits;
+        this.createdAt = now;
         for (CollectionRule rule : rules) {
             if (rule.geofences() instanceof GeofenceSource.Moving moving) {
                 collections.add(new MovingGeofences(rule, moving.pattern(), this));
             }
         }
+        this.completeUntil = collections.isEmpty() ? Long.MAX_VALUE : 0;
     }
 
     List<CollectionRule> rules() {
@@ -88,97 +107,168 @@ final class MovingEntities {
         return null;
     }
 
+    /** Returns the number of geofences in all collections together. */
+    int size() {
+        return collections.stream().mapToInt(MovingGeofences::size).sum();
+    }
+
+    Limits limits() {
+        return limits;
+    }
+
     /** Returns the milliseconds for which a fix is recent. */
     long maxAge() {
         return maxAge;
     }
 
-    long newest() {
-        return newest;
-    }
-
-    /** Returns the last position of an entity, however old; null if it has none, or is in no collection. */
-    @Nullable
-    Position of(String entity) {
-        return positions.get(entity);
+    boolean isRecent(Position position, long time) {
+        return position.time() + maxAge >= time;
     }
 
     /**
-     * Applies a record of the Kafka topic {@code state}, and returns whether it has a new fix of a moving geofence.
+     * Returns when a position becomes stale, which outages postpone.
      *
-     * @param value null for a tombstone
+     * @param position null if an entity has none, which means that its last fix was before this instance was created
      */
-    boolean apply(EntityId id, byte @Nullable [] value) throws UndecodableException {
-        String entity = id.value();
-        if (collections.stream().noneMatch(collection -> collection.includes(entity))) {
+    long staleAt(@Nullable Position position, Uptime uptime) {
+        return position == null
+                ? uptime.due(createdAt, maxAge)
+                : uptime.due(position.since(), Math.max(0, position.time() + maxAge - position.since()));
+    }
+
+    /**
+     * Sets the first horizon, and returns the time from which the publications must be applied.
+     *
+     * @param processedUntil a time before which the trackers have processed all publications
+     */
+    long startAt(long processedUntil) {
+        horizon = processedUntil - TIMER_LAG;
+        return Math.max(0, horizon - maxAge);
+    }
+
+    /**
+     * Applies a record of the Kafka topic {@code publications} as {@link TrackProcessor} does, and returns whether it
+     * has a live fix of a moving geofence. The records of a partition must be passed in their order.
+     */
+    boolean apply(ConsumerRecord<byte[], byte[]> record, int partitions, UserPropertyNames names)
+            throws UndecodableException {
+        byte[] key = record.key();
+        long time = record.timestamp();
+        newest = Math.max(newest, time);
+        if (key == null || key.length == 0 || record.value() == null) {
             return false;
         }
-        Position position = Position.decode(value);
-        if (position == null) {
-            positions.remove(entity);
-        } else if (position.isSameFix(positions.get(entity))) {
+        Predicate<byte[]> belongsHere = entity -> Partitions.partitionOf(entity, partitions) == record.partition();
+        if (Keys.isForgetPrefix(key)) {
+            String prefix = ForgetRequest.decode(record.value(), time).prefix();
+            Predicate<String> isMeant =
+                    entity -> entity.startsWith(prefix) && belongsHere.test(entity.getBytes(StandardCharsets.UTF_8));
+            collections.forEach(collection -> collection.forget(isMeant, time));
             return false;
-        } else {
-            positions.put(entity, position);
-            newest = Math.max(newest, position.heardAt());
         }
-        if (isIndexed) {
-            for (MovingGeofences collection : collections) {
-                collection.move(entity, position);
+        if (!Keys.isEntity(key)
+                || !includes(new String(key, StandardCharsets.UTF_8))
+                || RerouteHeader.isIn(record.headers())
+                || !belongsHere.test(key)) {
+            return false;
+        }
+        Report report = Report.decode(key, record.value(), time, names);
+        if (report.isForgetRequest()) {
+            collections.forEach(collection -> collection.forget(report.entity(), time));
+            return false;
+        }
+        Fix fix = report.fix();
+        if (fix == null || !report.isLive() || !report.changesState() || WillHeader.isIn(record.headers())) {
+            return false;
+        }
+        for (MovingGeofences collection : collections) {
+            if (collection.includes(report.entity()) && collection.move(fix, time)) {
+                positions++;
             }
         }
-        return position != null;
+        if (positions > limits.positions()) {
+            trim();
+        }
+        return true;
     }
 
-    /** Removes the old positions from the indexes, and adds the missing ones. Takes time for each position. */
-    void reindex() {
-        collections.forEach(collection -> collection.reconcile(positions));
-        isIndexed = true;
-    }
-
-    /** Returns whether a position is so old that no further fix will be tested against it. */
-    boolean isObsolete(Position position) {
-        // The second bound works from the start. It leaves time for the partitions that are behind the others.
-        return position.time() + maxAge < Math.max(completeUntil, newest - maxAge);
-    }
-
-    boolean isFull() {
-        return collections.stream().mapToInt(MovingGeofences::size).sum() >= maxGeofences;
-    }
-
-    synchronized void clear() {
-        isIndexed = false;
-        completeUntil = 0;
-        processedUntil = 0;
-        positions.keySet().forEach(entity -> collections.forEach(collection -> collection.move(entity, null)));
-        positions.clear();
+    private boolean includes(String entity) {
+        for (MovingGeofences collection : collections) {
+            if (collection.includes(entity)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
-     * Returns the time up to which the positions include all publications. If an entity's position was stale at that
-     * time, the entity really had not reported a newer one.
+     * Advances the horizon, and removes the positions before it. If too many positions remain, the horizon passes
+     * publications that the tasks have not processed yet. Takes time for each geofence.
      */
+    void trim() {
+        long room = positions > limits.positions() ? limits.positions() / 10 : 0;
+        trim(Math.max(horizon, processed.until() - TIMER_LAG));
+        while (positions > limits.positions() - room) {
+            trim(horizon + 1 + Math.abs(newest - horizon) / 16);
+        }
+    }
+
+    private void trim(long newHorizon) {
+        horizon = newHorizon;
+        positions = collections.stream()
+                .mapToLong(collection -> collection.trim(newHorizon, processed))
+                .sum();
+    }
+
+    /** Notes the uptime until which the trackers have processed all partitions. */
+    void onProcessed(Uptime everywhere) {
+        processed = everywhere;
+    }
+
+    /** Returns the time up to which the positions include all publications. */
     long completeUntil() {
         return completeUntil;
     }
 
-    /**
-     * Notes how far the trackers have processed all partitions. The positions are complete up to that time once its
-     * fixes have been written to {@code state}, and have been {@linkplain #onReadToEnd read} from there.
-     *
-     * @param now the wall clock time
-     */
-    synchronized void onProcessed(long until, long now) {
-        if (processedUntil == completeUntil && until > completeUntil) {
-            processedUntil = until;
-            processedAt = now;
-        }
+    /** Asks for the positions up to a time that has passed, and returns at once how far they are complete by now. */
+    long request(long time) {
+        requested.accumulateAndGet(time, Math::max);
+        return Math.min(time, completeUntil);
     }
 
-    /** Notes that all committed records of {@code state} have been applied at this wall clock time. */
-    synchronized void onReadToEnd(long now) {
-        if (Math.abs(now - processedAt) >= WRITE_DELAY_MILLIS) {
-            completeUntil = processedUntil;
+    /** Returns the latest time that is known to have passed. Only the thread that calls {@link #apply} may ask. */
+    long wanted() {
+        return Math.max(newest, requested.get());
+    }
+
+    /** Notes that all publications up to a time have been applied. */
+    synchronized void onComplete(long time) {
+        completeUntil = Math.max(completeUntil, time);
+        notifyAll();
+    }
+
+    /**
+     * Waits until the positions at a time that has passed are known, which they nearly always are. Returns false if the
+     * time is before the horizon, or if the positions are overdue. After one timeout, no task waits again before those
+     * positions have arrived, so that everything else goes on.
+     */
+    boolean awaitPositions(long time) {
+        return (time - MAX_LAG <= completeUntil || await(time)) && time >= horizon;
+    }
+
+    private synchronized boolean await(long time) {
+        long deadline = System.nanoTime() + limits.patience().toNanos();
+        try {
+            while (request(time) < time - MAX_LAG && completeUntil >= overdue) {
+                long left = deadline - System.nanoTime();
+                if (left <= 0) {
+                    overdue = time - MAX_LAG;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
+        return time - MAX_LAG <= completeUntil;
     }
 }

@@ -1,20 +1,27 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.runtime.state.Position;
+import io.hereabouts.model.geofence.PackedFenceIndex;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.GeofenceCollection.Member;
+import io.hereabouts.tracker.Trail.Position;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,15 +35,29 @@ import org.jspecify.annotations.Nullable;
  *   <li>A visit whose geofence has no recent position rests, until that position is renewed or a timer ends the visit.
  * </ul>
  *
- * <p>An instance serves one call. Times are epoch milliseconds.
+ * <p>A fix or a timer uses the positions as of its own time. An instance serves one call. Times are epoch milliseconds.
  */
 final class MovingVisits {
+
+    /**
+     * The maximum number of geofences that one fix can be in or cross. Without it, the events and the stored visits
+     * would grow with the square of a crowd.
+     */
+    static final int MAX_VISITS = 100;
+
+    /** The {@link WorkBudget} for finding the geofences of one fix, which suffices for about 10,000 candidates. */
+    private static final long SEARCH_STEPS = 300_000;
+
+    private static final long STEPS_PER_CANDIDATE = 20;
+
+    private static final String CROWDED = "events, because one fix can be in or cross only " + MAX_VISITS
+            + " of its geofences, and be tested against about 10,000; reduce 'distance'";
 
     private final MovingEntities entities;
     private final MovingGeofences geofences;
     private final GeofenceVisits visits;
 
-    /** The positions that this call uses, by entity id. Another thread changes those of {@link #geofences}. */
+    /** The positions that this call uses, by entity id. */
     private final Map<String, Position> frozen = new HashMap<>();
 
     private MovingVisits(MovingEntities entities, MovingGeofences geofences, GeofenceVisits visits) {
@@ -58,9 +79,17 @@ final class MovingVisits {
      * @param latest the stored form of the fix
      */
     boolean takesPart(Fix fix, String topic, long appendedAt, StateFix latest) {
-        return fix.isLive()
-                && latest.getTime() + entities.maxAge() >= appendedAt
-                && geofences.rule().topic().matches(topic);
+        if (!fix.isLive()
+                || latest.getTime() + entities.maxAge() < appendedAt
+                || !geofences.rule().topic().matches(topic)) {
+            return false;
+        }
+        boolean isKnown = entities.awaitPositions(appendedAt);
+        if (!isKnown) {
+            geofences.omit("events, because the positions at the time of some fixes were unknown: a backlog had more"
+                    + " than " + entities.limits().positions() + " positions, or Kafka did not deliver them");
+        }
+        return isKnown;
     }
 
     /**
@@ -69,25 +98,15 @@ final class MovingVisits {
      * @param track the previous track, or null before the first fix
      */
     CollectionTrack afterFix(@Nullable CollectionTrack track, Fix fix, String topic, long appendedAt, StateFix latest) {
-        // During a backlog, the positions can also be far ahead of the fix.
-        Predicate<Position> isRecent = position -> position.time() + entities.maxAge() >= appendedAt
-                && position.heardAt() - entities.maxAge() <= appendedAt;
         List<CollectionVisit> resting = new ArrayList<>();
-        CollectionTrack tested = track == null ? null : freeze(track, isRecent, resting);
-        int limit = MovingGeofences.MAX_VISITS - resting.size();
-        Location location = fix.location();
-        if (frozen.size() < limit) {
-            Predicate<Position> covers =
-                    position -> geofences.circleAround(position).covers(location);
-            freeze(geofences.candidates(location), isRecent.and(covers), fix.thing(), resting, limit);
-        }
-        if (frozen.size() >= limit) {
-            geofences.onCrowded(appendedAt);
-        } else if (track != null && geofences.rule().detection().events().contains(Event.CROSS)) {
-            Location origin = GeofenceVisits.lastFix(track.getFix()).origin(fix);
-            if (origin != null) {
-                freeze(geofences.candidates(origin, location), isRecent, fix.thing(), resting, limit);
-            }
+        CollectionTrack tested = track == null ? null : freezeVisited(track, appendedAt, resting);
+        Location origin = track != null && geofences.rule().detection().events().contains(Event.CROSS)
+                ? GeofenceVisits.lastFix(track.getFix()).origin(fix)
+                : null;
+        try {
+            freezeMet(fix, origin, appendedAt, resting);
+        } catch (TooComplexException e) {
+            geofences.omit(CROWDED);
         }
         int firstEvent = visits.events().size();
         CollectionTrack after = visits.afterFix(frozenCollection(), tested, fix, topic, appendedAt, latest);
@@ -130,11 +149,17 @@ final class MovingVisits {
     }
 
     /**
-     * Returns whether a geofence is still around a fix, and is not stale at the given time. A visit can outlast both,
-     * because it ends only with the entity's next fix, or with a timer that waits for all partitions.
+     * Returns whether a geofence was around a fix at the given time, and was not stale. A visit can outlast both,
+     * because it ends only with the entity's next fix, or with a timer.
      */
     boolean isAt(String geofence, StateFix fix, long time, Uptime uptime) {
-        return freeze(geofence, position -> time <= staleAt(position, uptime) && isNear(fix, position));
+        return entities.awaitPositions(time)
+                && freeze(
+                        geofence,
+                        time,
+                        position -> !position.isForgotten()
+                                && time <= entities.staleAt(position, uptime)
+                                && isNear(fix, position));
     }
 
     private boolean isNear(StateFix fix, Position position) {
@@ -146,22 +171,18 @@ final class MovingVisits {
 
     /** Ends the visits to the geofences whose positions were stale or forgotten by the end of the uptime. */
     CollectionTrack exitStale(CollectionTrack track, Uptime uptime, StateFix latest) {
-        List<String> removed = new ArrayList<>();
+        Set<String> ended = new HashSet<>();
         for (CollectionVisit visit : track.getVisits()) {
-            Position position = geofences.positionOf(visit.getGeofence());
-            if (endOf(visit, position, uptime) > uptime.until()) {
-                continue;
-            }
-            if (position == null) {
-                removed.add(visit.getGeofence());
-            } else {
-                frozen.put(visit.getGeofence(), position);
+            if (endOf(visit.getGeofence(), uptime) <= uptime.until()) {
+                ended.add(visit.getGeofence());
+                var unused = freeze(visit.getGeofence(), uptime.until(), position -> !position.isForgotten());
             }
         }
         int firstEvent = visits.events().size();
-        CollectionTrack after = visits.exit(track, frozen::containsKey, latest, TrackerEvent.STALE);
+        CollectionTrack after =
+                visits.exit(track, id -> ended.contains(id) && !geofences.isRemoved(id), latest, TrackerEvent.STALE);
         addDistances(firstEvent);
-        return visits.exitRemoved(after, removed::contains, latest);
+        return visits.exitRemoved(after, ended::contains, latest);
     }
 
     /**
@@ -170,50 +191,69 @@ final class MovingVisits {
     long nextStale(CollectionTrack track, Uptime uptime) {
         long next = EntityTrack.NEVER;
         for (CollectionVisit visit : track.getVisits()) {
-            next = Math.min(next, endOf(visit, geofences.positionOf(visit.getGeofence()), uptime));
+            next = Math.min(next, endOf(visit.getGeofence(), uptime));
         }
         return next;
     }
 
-    private long endOf(CollectionVisit visit, @Nullable Position position, Uptime uptime) {
-        // Another tracker may have begun the visit, with a position that this tracker has not read yet.
-        return position == null ? visit.getSince() : staleAt(position, uptime);
-    }
-
-    private long staleAt(Position position, Uptime uptime) {
-        return uptime.due(position.heardAt(), Math.max(0, position.time() + entities.maxAge() - position.heardAt()));
+    private long endOf(String geofence, Uptime uptime) {
+        Trail trail = geofences.trailOf(geofence);
+        return geofences.includes(geofence) ? entities.staleAt(trail == null ? null : trail.last(), uptime) : 0;
     }
 
     /**
-     * Freezes the geofences of the visits whose positions pass a test, and returns the track with only these visits.
+     * Freezes the geofences of the visits that have a recent position, and returns the track with only these visits.
      *
      * @param resting receives the other visits
      */
-    private CollectionTrack freeze(CollectionTrack track, Predicate<Position> test, List<CollectionVisit> resting) {
+    private CollectionTrack freezeVisited(CollectionTrack track, long time, List<CollectionVisit> resting) {
         List<CollectionVisit> passed = new ArrayList<>();
         for (CollectionVisit visit : track.getVisits()) {
-            (freeze(visit.getGeofence(), test) ? passed : resting).add(visit);
+            boolean isRecent = freeze(visit.getGeofence(), time, position -> entities.isRecent(position, time));
+            (isRecent ? passed : resting).add(visit);
         }
         return resting.isEmpty() ? track : GeofenceVisits.withVisits(track, passed);
     }
 
-    /** Freezes the candidates whose positions pass a test, until {@code limit} geofences are frozen. */
-    private void freeze(
-            List<String> candidates, Predicate<Position> test, String self, List<CollectionVisit> resting, int limit) {
-        for (String id : candidates) {
-            if (frozen.size() >= limit) {
-                return;
+    /**
+     * Freezes the further geofences that cover a fix, and then those that the line to the fix crosses.
+     *
+     * @param origin the start of that line; null if crossings are not detected
+     * @throws TooComplexException if the search has ended early, because it has reached a limit
+     */
+    private void freezeMet(Fix fix, @Nullable Location origin, long time, List<CollectionVisit> resting) {
+        WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(SEARCH_STEPS, CROWDED);
+        Function<Predicate<Circle>, Consumer<Trail>> freezeIf = isMet -> trail -> {
+            budget.spend(STEPS_PER_CANDIDATE);
+            Position position = trail.at(time);
+            if (position != null
+                    && entities.isRecent(position, time)
+                    && !trail.entity().equals(fix.thing())
+                    && !frozen.containsKey(trail.entity())
+                    && isMet.test(geofences.circleAround(position))
+                    && resting.stream().noneMatch(visit -> visit.getGeofence().equals(trail.entity()))) {
+                if (frozen.size() + resting.size() >= MAX_VISITS) {
+                    throw new TooComplexException(CROWDED);
+                }
+                frozen.put(trail.entity(), position);
             }
-            if (!id.equals(self)
-                    && !frozen.containsKey(id)
-                    && resting.stream().noneMatch(visit -> visit.getGeofence().equals(id))) {
-                var unused = freeze(id, test);
-            }
+        };
+        Location location = fix.location();
+        PackedFenceIndex<Trail> index = geofences.indexAt(time);
+        index.forEachCandidate(location, freezeIf.apply(circle -> circle.covers(location, budget)));
+        if (origin != null) {
+            index.forEachCandidate(
+                    origin,
+                    location,
+                    freezeIf.apply(
+                            circle -> !circle.covers(origin, budget) && circle.isCrossedBy(origin, location, budget)));
         }
     }
 
-    private boolean freeze(String id, Predicate<Position> test) {
-        Position position = geofences.positionOf(id);
+    /** Freezes a geofence as of a time, if it had a position then that passes a test. */
+    private boolean freeze(String id, long time, Predicate<Position> test) {
+        Trail trail = geofences.trailOf(id);
+        Position position = trail == null ? null : trail.at(time);
         if (position == null || !test.test(position)) {
             return false;
         }
@@ -228,13 +268,15 @@ final class MovingVisits {
         return new GeofenceCollection(geofences.rule(), members);
     }
 
-    /** Adds the distance in meters between the entity and the geofence's center to the new events. */
+    /** Adds the distance in meters between the entity and the geofence's center to the new events, if it is known. */
     private void addDistances(int firstEvent) {
         for (TrackerEvent event : eventsFrom(firstEvent)) {
-            Position center = Objects.requireNonNull(
-                    frozen.get(event.payload().path("geofence").asText()));
-            double metres = center.location().distance(GeofenceVisits.locationOf(Objects.requireNonNull(event.fix())));
-            event.payload().put("distance", Math.round(metres * 100) / 100.0);
+            Position center = frozen.get(event.payload().path("geofence").asText());
+            if (center != null) {
+                double metres =
+                        center.location().distance(GeofenceVisits.locationOf(Objects.requireNonNull(event.fix())));
+                event.payload().put("distance", Math.round(metres * 100) / 100.0);
+            }
         }
     }
 

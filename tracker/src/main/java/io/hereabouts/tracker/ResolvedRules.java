@@ -52,7 +52,7 @@ record ResolvedRules(
             return member == null ? null : member.allProperties();
         }
         MovingGeofences moved = moving.collection(collection);
-        return moved == null || moved.positionOf(geofence) == null ? null : Map.of();
+        return moved == null || moved.isRemoved(geofence) ? null : Map.of();
     }
 
     /** Returns whether an entity is among the {@code entities} of a silence rule. */

@@ -8,7 +8,6 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
 final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamsSupervisor.class);
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(32);
 
@@ -47,14 +45,17 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     private long failedAt = System.nanoTime();
 
-    StreamsSupervisor(TrackerConfig config, Supplier<ResolvedRules> rules, TrackerMetrics metrics)
-            throws InterruptedException, TimeoutException {
+    StreamsSupervisor(
+            TrackerConfig config,
+            GenerationsTopic generations,
+            TrackerGroups groups,
+            Supplier<ResolvedRules> rules,
+            TrackerMetrics metrics) {
         this.config = config;
         this.rules = rules;
         this.metrics = metrics;
-        this.generations = GenerationsTopic.follow(
-                config.kafka(), "hereabouts-tracker-generations", config.topics(), READ_TIMEOUT, change -> {});
-        this.groups = new TrackerGroups(config.kafka());
+        this.generations = generations;
+        this.groups = groups;
         metrics.gauge("entities", () -> quota().map(EntityQuota::entities).orElse(0L));
         metrics.gauge("lag", () -> running().map(TrackerStreams::lag).orElse(Double.NaN));
     }
@@ -152,7 +153,6 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
     public Optional<String> dead() {
         return Optional.ofNullable(fatal)
                 .map(error -> "Kafka Streams has stopped: " + error)
-                .or(generations::dead)
                 .or(() -> running().flatMap(TrackerStreams::dead));
     }
 
@@ -164,7 +164,5 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
     @Override
     public void close() {
         running().ifPresent(TrackerStreams::close);
-        groups.close();
-        generations.close();
     }
 }

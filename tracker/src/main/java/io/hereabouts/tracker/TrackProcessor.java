@@ -101,9 +101,6 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private TimerQueue timers;
     private MemberScan members;
 
-    /** The timers for visits to moving geofences. They have a clock of their own, which waits for all partitions. */
-    private TimerQueue staleTimers;
-
     /**
      * The entities whose last change is not yet in the Kafka topic {@code state}, with the time of the first such
      * change, the oldest first. A punctuation writes an entity only a second after that time, because it is cheaper if
@@ -148,7 +145,6 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             store.flush();
             commits.prepare();
         });
-        staleTimers = new TimerQueue();
         timers = new TimerQueue();
         members = new MemberScan(context.taskId().partition(), partitions);
         unwritten = new LinkedHashMap<>();
@@ -317,7 +313,6 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     private void onDelete(String entity) {
         timers.remove(entity);
-        staleTimers.remove(entity);
         unwritten.remove(entity);
         forward(TrackerTopology.STATE, entity, null);
         if (rules.get().isMember(entity)) {
@@ -326,16 +321,22 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     }
 
     private void punctuate() {
-        Uptime processed =
-                clock.latest().before(clock.processedUntil(context().taskId().partition()));
+        MovingEntities moving = rules.get().moving();
+        long everywhere = IntStream.range(0, partitions)
+                .mapToLong(clock::processedUntil)
+                .min()
+                .orElseThrow();
+        moving.onProcessed(clock.latest().before(everywhere));
+        // The timers also wait for the positions, because a moving geofence is stale only if it has not reported.
+        Uptime processed = clock.latest()
+                .before(moving.request(clock.processedUntil(context().taskId().partition())));
         long nanos = PUNCTUATION_NANOS / quota.tasks();
         store.continueForgetting(System.nanoTime() + nanos);
         sweep(processed, System.nanoTime() + nanos);
         if (sweepPosition == null && !store.isForgetting()) {
             members.resume(rules.get().members().values(), this::watch, System.nanoTime() + nanos);
         }
-        fireTimers(timers, processed.until(), processed, System.nanoTime() + nanos);
-        fireStaleTimers(processed, System.nanoTime() + nanos);
+        fireTimers(processed, System.nanoTime() + nanos);
     }
 
     /** Starts the timers of a member that has no state. Returns false if the quota has no room for it yet. */
@@ -365,25 +366,12 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     private void scheduleTimers(String entity, EntityTrack track) {
         timers.checkBy(entity, track.nextDue(clock.latest()));
-        staleTimers.checkBy(entity, track.nextStale(clock.latest()));
     }
 
-    private void fireStaleTimers(Uptime processed, long deadline) {
-        MovingEntities moving = rules.get().moving();
-        if (!moving.collections().isEmpty()) {
-            long everywhere = IntStream.range(0, partitions)
-                    .mapToLong(clock::processedUntil)
-                    .min()
-                    .orElseThrow();
-            moving.onProcessed(everywhere, context().currentSystemTimeMs());
-            fireTimers(staleTimers, Math.min(moving.completeUntil(), processed.until()), processed, deadline);
-        }
-    }
-
-    private void fireTimers(TimerQueue queue, long until, Uptime processed, long deadline) {
-        for (String entity = queue.pollDue(until); entity != null; ) {
+    private void fireTimers(Uptime processed, long deadline) {
+        for (String entity = timers.pollDue(processed.until()); entity != null; ) {
             refresh(entity, store.get(entity), processed);
-            entity = System.nanoTime() - deadline < 0 ? queue.pollDue(until) : null;
+            entity = System.nanoTime() - deadline < 0 ? timers.pollDue(processed.until()) : null;
         }
     }
 
@@ -427,9 +415,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     /** Returns false if nothing was saved or written, because the entity's state is too large. */
     private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
-        track.exitStale(processed);
         track.fireDwellTimers(processed);
         track.fireAlarmTimers(processed, EntityTrack.NEVER);
+        track.exitStale(processed);
         track.fireSilenceTimers(processed);
         if (track.hasChanged() || !stored.getWritten()) {
             return save(entity, stored, track);

@@ -3,6 +3,7 @@ package io.hereabouts.tracker;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.rules.store.RulesInUse;
+import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TrackerStatus;
@@ -36,6 +37,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Tracker.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(40);
 
     /** A unit of work that one of the tracker's background threads repeats until the tracker is closed. */
@@ -46,6 +48,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     private final Started started = new Started();
     private final TrackerMetrics metrics;
     private final RulesFollower stored;
+    private final GenerationsTopic generations;
     private final PositionFeed positions;
     private final RuleResolver resolver;
     private final StreamsSupervisor streams;
@@ -77,12 +80,16 @@ public final class Tracker implements HealthCheck, AutoCloseable {
                     config.topics(),
                     config.descriptors(),
                     outcome -> metrics.reloads(outcome).increment()));
-            this.positions = started.add(new PositionFeed(config, registry));
+            this.generations = started.add(GenerationsTopic.follow(
+                    config.kafka(), "hereabouts-tracker-generations", config.topics(), READ_TIMEOUT, change -> {}));
+            TrackerGroups groups = started.add(new TrackerGroups(config.kafka()));
+            this.positions = started.add(new PositionFeed(
+                    config, () -> config.topics().at(generations.now().current()), groups, registry));
             this.resolver = new RuleResolver(world, positions, config.maxGeofences(), this::isSuperseded);
             this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
             this.webhooks = started.add(new Webhooks(
                     new WebhookSettings(config.kafka(), config.topics(), config.names(), config.secrets()), registry));
-            this.streams = started.add(new StreamsSupervisor(config, resolver::rules, metrics));
+            this.streams = started.add(new StreamsSupervisor(config, generations, groups, resolver::rules, metrics));
             metrics.gauge("full", () -> full.isPresent() ? 1 : 0);
         } catch (InterruptedException | TimeoutException | RuntimeException e) {
             started.close();
@@ -198,6 +205,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
                 .or(streams::dead)
                 .or(forwarder::dead)
                 .or(stored::dead)
+                .or(generations::dead)
                 .or(positions::dead)
                 .or(webhooks::dead);
     }

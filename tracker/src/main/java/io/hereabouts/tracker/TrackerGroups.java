@@ -1,14 +1,22 @@
 package io.hereabouts.tracker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads the progress of the trackers' consumer groups from Kafka. Each generation has its own group. Every method
@@ -48,6 +56,54 @@ final class TrackerGroups implements AutoCloseable {
     /** Returns whether the trackers have committed all publications of a generation. */
     boolean hasProcessedAll(TopicCatalogue topics) throws InterruptedException {
         return offsets(topics).values().stream().allMatch(offsets -> offsets.lag() == 0);
+    }
+
+    /**
+     * Returns a time by Kafka's clock, in epoch milliseconds, before which the trackers have committed all
+     * publications. Its distance from the newest publication is at most twice that of the oldest uncommitted one.
+     */
+    long backlogSince(TopicCatalogue topics) throws InterruptedException {
+        long newest = list(topics, OffsetSpec.maxTimestamp()).values().stream()
+                .mapToLong(ListOffsetsResultInfo::timestamp)
+                .max()
+                .orElse(0);
+        Map<Integer, ConsumerGroups.Offsets> committed = offsets(topics);
+        for (long age = 1_000; age < newest; age *= 2) {
+            if (offsetsAt(topics, newest - age).entrySet().stream().allMatch(first -> {
+                ConsumerGroups.Offsets offsets =
+                        requireNonNull(committed.get(first.getKey().partition()));
+                return offsets.lag() == 0 || first.getValue() <= offsets.position();
+            })) {
+                return newest - age;
+            }
+        }
+        return 0;
+    }
+
+    /** Returns the offset in each partition from which all publications since a time can be read. */
+    Map<TopicPartition, Long> offsetsAt(TopicCatalogue topics, long time) throws InterruptedException {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        list(topics, OffsetSpec.latest()).forEach((partition, end) -> offsets.put(partition, end.offset()));
+        list(topics, OffsetSpec.forTimestamp(time)).forEach((partition, first) -> {
+            if (first.offset() >= 0) {
+                offsets.put(partition, first.offset());
+            }
+        });
+        return offsets;
+    }
+
+    private Map<TopicPartition, ListOffsetsResultInfo> list(TopicCatalogue topics, OffsetSpec spec)
+            throws InterruptedException {
+        try {
+            return admin.listOffsets(IntStream.range(0, topics.partitions())
+                            .boxed()
+                            .collect(Collectors.toMap(
+                                    each -> new TopicPartition(topics.publications(), each), each -> spec)))
+                    .all()
+                    .get();
+        } catch (ExecutionException e) {
+            throw unchecked(e);
+        }
     }
 
     private static KafkaException unchecked(ExecutionException e) {

@@ -2,6 +2,7 @@ package io.hereabouts.tracker;
 
 import static io.hereabouts.tracker.TrackerDriver.payload;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.schemas.avro.Publication;
@@ -10,6 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +49,7 @@ class MovingGeofencesTest {
         return tracker.fix(10 + metres / METRES_PER_DEGREE, 0);
     }
 
-    /** Publishes a fix, and lets a second pass, so that the entity's next fix is written at once. */
+    /** Publishes a fix, and lets a second pass. */
     private void move(String entity, double metres) throws Exception {
         tracker.publish(entity, fixAt(metres));
         run(1);
@@ -52,7 +58,6 @@ class MovingGeofencesTest {
     private void run(int seconds) throws Exception {
         for (int second = 0; second < seconds; second++) {
             tracker.pass(Duration.ofSeconds(1));
-            tracker.readPositions();
         }
     }
 
@@ -183,20 +188,100 @@ class MovingGeofencesTest {
     }
 
     @Test
-    void shouldCauseNoExitWhileTheTrackerHasABacklogOrCannotReadThePositions() throws Exception {
+    void shouldReportTheSameEventsFromABacklogInSeveralPartitionsAsWithoutIt(@TempDir Path other) throws Exception {
+        use("detect: [enter, exit, cross]");
+        Map<String, List<String>> live = driveAround(tracker::pass);
+        tracker.close();
+
+        tracker = new TrackerDriver(other);
+        use("detect: [enter, exit, cross]");
+        tracker.beginBacklog();
+        assertThat(driveAround(tracker::passWithBacklog)).isEmpty();
+        tracker.processBacklog(4);
+
+        assertThat(live.values().toString()).contains("enter", "exit", "cross");
+        assertThat(eventsByEntity()).isEqualTo(live);
+    }
+
+    /** Lets four trucks and four workers report random places for over ten minutes, and returns their events. */
+    private Map<String, List<String>> driveAround(Consumer<Duration> pass) throws Exception {
+        Random random = new Random(7);
+        for (int fix = 0; fix < 250; fix++) {
+            tracker.publish(
+                    (random.nextBoolean() ? "truck/" : "worker/") + random.nextInt(4), fixAt(random.nextInt(500)));
+            pass.accept(Duration.ofMillis(1_000 + random.nextInt(4_000)));
+        }
+        return eventsByEntity();
+    }
+
+    private Map<String, List<String>> eventsByEntity() throws Exception {
+        return events().stream().collect(Collectors.groupingBy(event -> event.substring(0, event.indexOf(' '))));
+    }
+
+    @Test
+    void shouldFireATimerInABacklogByWhereTheGeofenceWasAtThatTime() throws Exception {
+        use("detect: dwell, dwell: 60");
+        move("truck/1", 0);
+        move("truck/2", 70);
+        move("worker/7", 30);
+
+        tracker.publish("truck/2", fixAt(900));
+        tracker.passWithBacklog(Duration.ofMinutes(2));
+        tracker.publish("truck/1", fixAt(900));
+        tracker.publish("truck/2", fixAt(70));
+        run(1);
+
+        assertThat(events()).containsExactly("worker/7 dwell truck/1 30.0");
+    }
+
+    @Test
+    void shouldTestNoFixFromBeforeTheOldestPositionsAndSaySo() throws Exception {
+        tracker.movingLimits = new MovingEntities.Limits(10, 20, Duration.ZERO);
+        use("hysteresis: 0");
+        tracker.beginBacklog();
+        for (int metres = 0; metres < 5_000; metres += 100) {
+            tracker.publish("truck/1", fixAt(metres).setTopic("yard"));
+            tracker.publish("worker/" + metres, fixAt(metres));
+            tracker.passWithBacklog(Duration.ofSeconds(1));
+        }
+        tracker.processBacklog(4);
+
+        assertThat(events()).hasSizeBetween(15, 20).contains("worker/4900 enter truck/1 0.0 initial");
+        assertThat(problems()).contains("a backlog had more than 20 positions");
+    }
+
+    @Test
+    void shouldCauseNoExitWhileTheTrackerCannotReadThePositions() throws Exception {
         parkWorkerAtTruck();
 
-        for (int i = 0; i < 5; i++) {
-            tracker.passWithBacklog(Duration.ofMinutes(5));
-            tracker.readPositions();
+        tracker.canReadPositions = false;
+        for (int metres = 1_000; metres < 5_000; metres += 1_000) {
+            move("truck/1", metres);
+            move("worker/7", metres + 30);
+            tracker.pass(Duration.ofMinutes(2));
         }
-        tracker.publish("truck/1", fixAt(0));
-        for (int i = 0; i < 5; i++) {
-            tracker.pass(Duration.ofSeconds(5));
-        }
+        assertThat(problems()).contains("Kafka did not deliver them");
+        tracker.canReadPositions = true;
         run(10);
 
         assertThat(events()).isEmpty();
+    }
+
+    @Test
+    void shouldLetAFixWaitForThePositionsOfItsTime() throws Exception {
+        tracker.movingLimits = MovingEntities.Limits.DEFAULT;
+        use("hysteresis: 0");
+        MovingEntities moving = tracker.resolver.rules().moving();
+        long later = tracker.now() + 2_000;
+        FutureTask<Boolean> isKnown = new FutureTask<>(() -> moving.awaitPositions(later));
+        Thread task = new Thread(isKnown);
+        task.start();
+
+        await().until(() -> task.getState() == Thread.State.TIMED_WAITING);
+        assertThat(moving.wanted()).isEqualTo(later);
+        moving.onComplete(later);
+
+        assertThat(isKnown.get()).isTrue();
     }
 
     @Test
@@ -314,33 +399,64 @@ class MovingGeofencesTest {
 
     @Test
     void shouldBoundTheVisitsAndTheGeofencesOfACrowdAndSaySo() throws Exception {
+        tracker.movingLimits = new MovingEntities.Limits(200, 1_000, Duration.ZERO);
+        use("hysteresis: 0");
         assertThat(problems()).contains("no entity that matches 'truck/*'");
-        for (int i = 0; i < 150; i++) {
-            tracker.publish("truck/" + i, fixAt(0).setTopic("yard"));
-        }
-        run(1);
+        parkTrucks(150, fixAt(0));
         assertThat(problems()).doesNotContain("near");
 
         move("worker/7", 0);
         move("worker/7", 1);
-        assertThat(events()).hasSize(MovingGeofences.MAX_VISITS).doesNotHaveDuplicates();
-        assertThat(problems()).contains("can be in only 100");
+        assertThat(events()).hasSize(MovingVisits.MAX_VISITS).doesNotHaveDuplicates();
+        assertThat(problems()).contains("can be in or cross only 100");
 
-        for (int i = 150; i <= TrackerDriver.MAX_MOVING_GEOFENCES; i++) {
-            tracker.publish("truck/" + i, fixAt(0).setTopic("yard"));
-        }
-        run(1);
+        parkTrucks(201, fixAt(0));
         assertThat(problems()).contains("omits entities");
 
-        run(310);
-        tracker.resolver.rules().moving().reindex();
-        assertThat(tracker.resolver.rules().moving().collections().get(0).size())
-                .isZero();
-        assertThat(problems()).doesNotContain("omits entities");
+        run(340);
+        tracker.resolver.rules().moving().trim();
+        assertThat(tracker.resolver.rules().moving().size()).isZero();
+        assertThat(problems()).doesNotContain("near");
+    }
+
+    @Test
+    void shouldCountOnlyRealCrossingsTowardTheLimitAndSaySo() throws Exception {
+        use("detect: cross");
+        // The line to 0 m meets the bounding boxes of these trucks, but not their circles.
+        parkTrucks(150, tracker.fix(10 + 45 / METRES_PER_DEGREE, 45 / METRES_PER_DEGREE));
+        move("truck/ahead", -300);
+        move("worker/7", -600);
+        move("worker/7", 0);
+        assertThat(events()).containsExactly("worker/7 cross truck/ahead 300.0");
+        assertThat(problems()).doesNotContain("near");
+
+        move("worker/7", 600);
+        assertThat(events()).hasSize(MovingVisits.MAX_VISITS);
+        assertThat(problems()).contains("can be in or cross only 100");
+    }
+
+    @Test
+    void shouldBoundTheSearchJustOutsideACrowdAndSaySo() throws Exception {
+        tracker.beginBacklog();
+        parkTrucks(11_000, tracker.fix(10 + 45 / METRES_PER_DEGREE, 45 / METRES_PER_DEGREE));
+        // The trucks' own publications stay unprocessed, which saves time.
+        tracker.beginBacklog();
+        move("worker/7", 0);
+        tracker.processBacklog(1);
+
+        assertThat(events()).isEmpty();
+        assertThat(problems()).contains("be tested against about 10,000");
+    }
+
+    private void parkTrucks(int count, Publication.Builder fix) throws Exception {
+        for (int i = 0; i < count; i++) {
+            tracker.publish("truck/" + i, fix.setTopic("yard"));
+        }
+        run(1);
     }
 
     private String problems() throws Exception {
-        use("");
+        tracker.resolver.update(tracker.resolver.rules().document(), Duration.ZERO);
         return tracker.resolver.problems().toString();
     }
 }

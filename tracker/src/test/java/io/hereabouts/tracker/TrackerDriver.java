@@ -18,6 +18,7 @@ import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +39,13 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.processor.api.Processor;
@@ -59,7 +62,6 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     static final Duration RETENTION = Duration.ofDays(30);
     static final int MAX_ENTITIES = 2_000;
     static final int MAX_GEOFENCES = 100_000;
-    static final int MAX_MOVING_GEOFENCES = 200;
 
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
 
@@ -67,9 +69,14 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     final RuleResolver resolver = new RuleResolver(world, this::loadPositions, MAX_GEOFENCES, rules -> false);
     final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
 
+    MovingEntities.Limits movingLimits = new MovingEntities.Limits(20_000, 100_000, /* patience= */ Duration.ZERO);
+    boolean canReadPositions = true;
+
     private final Path directory;
     private final Map<String, EntityState> states = new HashMap<>();
-    private final Map<String, byte[]> encodedStates = new HashMap<>();
+    private final List<ConsumerRecord<byte[], byte[]>> publications = new ArrayList<>();
+    private int positionsRead;
+    private int backlogStart = -1;
     private TopologyTestDriver driver;
     private RuleSet document = RuleSet.NONE;
     private long now = START.toEpochMilli();
@@ -146,20 +153,37 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     private MovingEntities loadPositions(List<CollectionRule> rules) {
-        MovingEntities moving = new MovingEntities(rules, Duration.ofMinutes(5), MAX_MOVING_GEOFENCES);
-        encodedStates.forEach((entity, value) -> applyPosition(moving, entity, value));
-        moving.reindex();
+        MovingEntities moving = new MovingEntities(rules, Duration.ofMinutes(5), movingLimits, now);
+        publications.forEach(record -> applyPosition(moving, record));
+        moving.onComplete(now);
+        positionsRead = publications.size();
         return moving;
     }
 
-    private static void applyPosition(MovingEntities moving, String entity, byte @Nullable [] value) {
-        assertThatCode(() -> moving.apply(EntityId.of(entity), value)).doesNotThrowAnyException();
+    private static void applyPosition(MovingEntities moving, ConsumerRecord<byte[], byte[]> record) {
+        assertThatCode(() -> moving.apply(record, 1, UserPropertyNames.DEFAULT)).doesNotThrowAnyException();
     }
 
-    /** Lets the tracker read the Kafka topic {@code state} to its end, which moves the moving geofences. */
-    void readPositions() throws Exception {
-        readStateRecords();
-        resolver.rules().moving().onReadToEnd(now);
+    private void readPositions() {
+        MovingEntities moving = resolver.rules().moving();
+        if (canReadPositions && !moving.collections().isEmpty()) {
+            publications.subList(positionsRead, publications.size()).forEach(record -> applyPosition(moving, record));
+            positionsRead = publications.size();
+            moving.onComplete(now);
+        }
+    }
+
+    /** Lets the following publications wait in Kafka until {@link #processBacklog}. */
+    void beginBacklog() {
+        backlogStart = publications.size();
+    }
+
+    /** Processes the waiting publications as the tasks of several partitions can: one partition after the other. */
+    void processBacklog(int partitions) {
+        publications.subList(backlogStart, publications.size()).stream()
+                .sorted(Comparator.comparingInt(record -> Partitions.partitionOf(record.key(), partitions)))
+                .forEach(this::process);
+        backlogStart = -1;
     }
 
     void useRules(String yaml) throws Exception {
@@ -202,13 +226,13 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     /** Advances the time while edges run, but the tracker does not read their publications. */
     void passWithBacklog(Duration time) {
         latest = latest.plus(now, now + time.toMillis());
-        now += time.toMillis();
-        driver.advanceWallClockTime(time);
+        passWithoutHeartbeat(time);
     }
 
     /** Advances the time since the last heartbeat of an edge. */
     void passWithoutHeartbeat(Duration time) {
         now += time.toMillis();
+        readPositions();
         driver.advanceWallClockTime(time);
     }
 
@@ -259,8 +283,28 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     void write(@Nullable String key, byte @Nullable [] value, Header... headers) {
-        driver.createInputTopic(TOPICS.publications(), new StringSerializer(), new ByteArraySerializer())
-                .pipeInput(new TestRecord<>(key, value, new RecordHeaders(headers), now));
+        ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(
+                TOPICS.publications(),
+                0,
+                publications.size(),
+                now,
+                TimestampType.LOG_APPEND_TIME,
+                0,
+                0,
+                key == null ? null : key.getBytes(UTF_8),
+                value,
+                new RecordHeaders(headers),
+                Optional.empty());
+        publications.add(record);
+        readPositions();
+        if (backlogStart < 0) {
+            process(record);
+        }
+    }
+
+    private void process(ConsumerRecord<byte[], byte[]> record) {
+        driver.createInputTopic(TOPICS.publications(), new ByteArraySerializer(), new ByteArraySerializer())
+                .pipeInput(new TestRecord<>(record));
     }
 
     private List<TestRecord<String, byte[]>> read(String topic) {
@@ -293,8 +337,6 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     int readStateRecords() throws Exception {
         List<TestRecord<String, byte[]>> records = read(TOPICS.state());
         for (TestRecord<String, byte[]> record : records) {
-            encodedStates.put(record.key(), record.value());
-            applyPosition(resolver.rules().moving(), record.key(), record.value());
             if (record.value() == null) {
                 states.remove(record.key());
             } else {

@@ -195,6 +195,7 @@ class NearbyBusesIT {
 
     private void publish(List<BusFix> step) {
         double updates = updates();
+        double applied = applied();
         BusFix center = positions.get(followed);
         List<CompletableFuture<?>> acks = new ArrayList<>();
         for (BusFix fix : step) {
@@ -211,7 +212,8 @@ class NearbyBusesIT {
         acks.forEach(CompletableFuture::join);
         awaitUpdates(updates + step.size());
         await().pollInterval(Duration.ofMillis(10))
-                .until(() -> escort.received().size() == published);
+                .until(() ->
+                        applied() >= applied + step.size() && escort.received().size() == published);
         if (step.get(0).bus.equals(followed)) {
             awaitGeofenceMoved(center, step.get(0));
         }
@@ -233,9 +235,15 @@ class NearbyBusesIT {
         prober.received().clear();
     }
 
-    /** Returns the number of positions that the tracker has read back from the Kafka topic {@code state}. */
+    /** Returns the number of positions that the tracker has read for its moving geofences. */
     private double updates() {
         return trackerMetrics.counter("hereabouts.positions.updates").count();
+    }
+
+    private double applied() {
+        return trackerMetrics
+                .counter("hereabouts.tracker.publications", "outcome", "applied")
+                .count();
     }
 
     private void awaitUpdates(double count) {

@@ -20,6 +20,7 @@ import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
@@ -69,6 +70,16 @@ class TrackerFailoverIT {
             """
                     .formatted(SILENCE.toSeconds());
 
+    private static final String NEAR_TRUCKS = "near: {geofences: {moving: 'truck/*'}, distance: 50, topic: 'workers'}";
+
+    /** The rounds of {@link #drive} for which the trucks stay. They outlast the two seconds until a position counts. */
+    private static final int TRUCK_ROUNDS = 12;
+
+    /** Workers and trucks in both partitions, so that the backlog of either partition can be processed first. */
+    private static final List<String> WORKERS = onePerPartition("worker/");
+
+    private static final List<String> TRUCKS = onePerPartition("truck/");
+
     private static final String WEBHOOKS =
             """
             webhooks:
@@ -85,6 +96,7 @@ class TrackerFailoverIT {
             new TreeSet<>(Set.of(Category.of("depot"))));
     private static final String AT_THE_DEPOT = "geo:48.1,11.5";
     private static final String AWAY = "geo:48.2,11.5";
+    private static final String FAR_AWAY = "geo:48.3,11.5";
 
     private static final String AUSTIN =
             """
@@ -154,6 +166,16 @@ class TrackerFailoverIT {
         return edge;
     }
 
+    private static List<String> onePerPartition(String prefix) {
+        return IntStream.range(0, 2)
+                .mapToObj(partition -> IntStream.iterate(0, n -> n + 1)
+                        .mapToObj(n -> prefix + n)
+                        .filter(id -> Partitions.partitionOf(id.getBytes(UTF_8), 2) == partition)
+                        .findFirst()
+                        .orElseThrow())
+                .toList();
+    }
+
     private void publish(String topic, String van, String location) {
         gateway.publish(topic, AT_LEAST_ONCE, "", "entity", van, "location", location);
     }
@@ -165,13 +187,17 @@ class TrackerFailoverIT {
     /**
      * Vans enter and leave the depot all the time, and one van stops publishing while no tracker runs. The second
      * tracker finds the state directory of the killed one. The receiver of the webhook {@code dispatch} is down from
-     * the start until the second tracker has taken over, and that of {@code audit} is always up.
+     * the start until the second tracker has taken over, and that of {@code audit} is always up. Meanwhile, trucks
+     * come to workers and leave again.
      */
     @Test
     void shouldReportEachEventOnceAndNoFalseSilenceThroughAKill() throws Exception {
         WebhookReceiver audit = cluster.add(new WebhookReceiver(0));
         int dispatchPort = Ports.free();
-        startStack(VANS + WEBHOOKS.formatted(audit.url("/"), dispatchPort), List.of(DEPOT));
+        startStack(
+                VANS.replace("{depots:", "{" + NEAR_TRUCKS + ", depots:")
+                        + WEBHOOKS.formatted(audit.url("/"), dispatchPort),
+                List.of(DEPOT));
         ChildProcess victim = cluster.add(cluster.jvm("tracker", settings).start());
         startTimers();
         victim.awaitReady();
@@ -191,14 +217,18 @@ class TrackerFailoverIT {
         WebhookReceiver dispatch = cluster.add(new WebhookReceiver(dispatchPort));
 
         await().until(() -> eventsByVan().containsKey("van/stops"));
+        await().until(() ->
+                eventsByVan().getOrDefault(WORKERS.get(0), List.of()).size() >= 3 * TRUCKS.size());
         driving.set(false);
         List<String> expected = trip.join();
         // The vans do become silent after their trip, so later events are ignored.
         await().untilAsserted(() -> assertThat(vans)
                 .allSatisfy(van -> assertThat(eventsByVan().get(van)).startsWith(expected.toArray(String[]::new))));
         assertThat(eventsByVan()).containsEntry("van/stops", List.of("silent"));
+        awaitEncounters(expected.size());
         await().untilAsserted(() -> {
-            Map<String, List<JsonNode>> published = byVan(events.all().stream().filter(event -> event.has("geofence")));
+            Map<String, List<JsonNode>> published = byVan(events.all().stream()
+                    .filter(event -> event.path("collection").asText().equals("depots")));
             assertThat(postedByVan(audit)).isEqualTo(published);
             assertThat(postedByVan(dispatch)).isEqualTo(published);
         });
@@ -219,16 +249,65 @@ class TrackerFailoverIT {
                 Collectors.groupingBy(event -> event.path("entity").asText()));
     }
 
-    /** Moves the vans in and out of the depot, and returns the events that each van must cause. */
+    /**
+     * Moves the vans in and out of the depot, and returns the events that each van must cause. The trucks come to the
+     * workers and leave them more slowly, and the workers report just before the trucks move.
+     */
     private List<String> drive(List<String> vans, AtomicBoolean driving) {
         List<String> expected = new ArrayList<>();
         while (driving.get()) {
             boolean enters = expected.size() % 2 == 0;
             vans.forEach(van -> publish("fleet/watched", van, enters ? AT_THE_DEPOT : AWAY));
+            int round = expected.size();
+            if (round % TRUCK_ROUNDS == 0) {
+                TRUCKS.forEach(truck -> publish("trucks", truck, round / TRUCK_ROUNDS % 2 == 0 ? AWAY : FAR_AWAY));
+            } else if (round % TRUCK_ROUNDS == TRUCK_ROUNDS - 1) {
+                WORKERS.forEach(worker -> publish("workers", worker, AWAY));
+            }
             expected.add(enters ? "enter" : "exit");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
         }
         return expected;
+    }
+
+    /** Waits until each worker has exactly the events that these rounds of {@link #drive} must cause. */
+    private void awaitEncounters(int rounds) {
+        List<String> expected = IntStream.range(0, rounds / TRUCK_ROUNDS)
+                .boxed()
+                .flatMap(stay -> TRUCKS.stream().sorted().map(truck -> (stay % 2 == 0 ? "enter " : "exit ") + truck))
+                .toList();
+        await().untilAsserted(() -> {
+            Map<String, List<String>> found = events.byEntity(event ->
+                    event.path("event").asText() + " " + event.path("geofence").asText());
+            assertThat(WORKERS)
+                    .allSatisfy(worker -> assertThat(found.get(worker)).isEqualTo(expected));
+        });
+    }
+
+    @Test
+    @Tag("chaos")
+    void shouldReportEachEncounterWithTwoTrackersThroughAKillAndAnExpansion() throws Exception {
+        startStack("collections: {" + NEAR_TRUCKS + "}", List.of());
+        ChildProcess victim = cluster.add(cluster.jvm("tracker", settings)
+                .arguments("data=" + directory.resolve("victim"))
+                .start());
+        stack.startTracker(cluster.meters);
+        Http victimsEndpoint = new Http(victim.port("http"));
+        AtomicBoolean driving = new AtomicBoolean(true);
+        CompletableFuture<List<String>> trip = Background.supply(() -> drive(List.of(), driving));
+        // Each partition has one worker and one truck.
+        await().atMost(TIMEOUT)
+                .until(() -> victimsEndpoint.metrics().getOrDefault("hereabouts_tracker_entities", 0.0) == 2);
+        int twoStays = 2 * WORKERS.size() * TRUCKS.size();
+        events.awaitAtLeast(events.size() + twoStays);
+
+        victim.kill();
+        events.awaitAtLeast(events.size() + 2 * twoStays);
+        expand();
+        events.awaitAtLeast(events.size() + twoStays);
+        driving.set(false);
+
+        awaitEncounters(trip.join().size());
     }
 
     @Test
