@@ -309,7 +309,7 @@ public record TopicCatalogue(
                 new TopicSpec(events(), entityPartitions, delete(Map.of())),
                 new TopicSpec(webhookTests(), 1, delete(Map.of())),
                 new TopicSpec(edges(), 1, compact(Map.of())),
-                // Kafka compacts only closed segments, and each request for the rules reads this whole topic.
+                // Kafka compacts only closed segments, and each starting process reads this whole topic.
                 new TopicSpec(rules(), 1, compact(Map.of(TopicConfig.SEGMENT_MS_CONFIG, "3600000"))),
                 generationsTopic(),
                 new TopicSpec(

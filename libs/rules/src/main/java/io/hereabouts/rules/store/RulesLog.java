@@ -1,5 +1,7 @@
 package io.hereabouts.rules.store;
 
+import java.util.function.Predicate;
+import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.schemas.kafka.UserHeader;
@@ -36,13 +38,15 @@ final class RulesLog {
 
     private final Set<String> obsolete = new LinkedHashSet<>();
     private RulesVersion newest = RulesVersion.NONE;
+    private String newestKey = "";
+    private long newestOffset;
 
     /** Returns a new key for a record that is to become the version after {@code base}. */
     static String keyAfter(long base) {
         return (base + 1) + "|" + UUID.randomUUID();
     }
 
-    /** Applies the next record, and ignores it if Hereabouts has not written it. */
+    /** Applies the next record, and ignores it if Hereabouts has not written it. Records may be applied again. */
     void apply(ConsumerRecord<byte[], byte[]> record) {
         String key = new String(record.key(), UTF_8);
         Matcher parts = KEY.matcher(key);
@@ -59,6 +63,8 @@ final class RulesLog {
                     user,
                     record.timestamp(),
                     WebhooksHeader.read(record.headers()));
+            newestKey = key;
+            newestOffset = record.offset();
             versions.put(key, newest);
         } else if (!versions.containsKey(key)) {
             obsolete.add(key);
@@ -72,6 +78,17 @@ final class RulesLog {
 
     RulesVersion newest() {
         return newest;
+    }
+
+    /** Returns the offset of the record of the newest version, or 0 if there is no version. */
+    long newestOffset() {
+        return newestOffset;
+    }
+
+    /** Returns a test for the record of the version that is the newest now. No other Kafka topic has that record. */
+    Predicate<ConsumerRecord<byte[], byte[]>> newestRecord() {
+        byte[] key = newestKey.getBytes(UTF_8);
+        return record -> Arrays.equals(record.key(), key);
     }
 
     /** Returns the kept versions, newest first. */

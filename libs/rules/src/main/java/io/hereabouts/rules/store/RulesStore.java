@@ -1,5 +1,7 @@
 package io.hereabouts.rules.store;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -20,8 +22,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * Reads and writes the versions of the rules, without validating them. Each call reads the whole Kafka topic, which is
- * small, and therefore sees what any other process has stored before. Every method blocks, and throws a
+ * Reads and writes the versions of the rules, without validating them. Each call reads the Kafka topic to its end,
+ * and therefore sees what any other process has stored before. Every method blocks, and throws a
  * {@link KafkaException} if Kafka does not answer for 10 s. Thread-safe.
  */
 public final class RulesStore implements AutoCloseable {
@@ -32,6 +34,7 @@ public final class RulesStore implements AutoCloseable {
     private final KafkaConnection kafka;
     private final TopicPartition partition;
     private final TopicReader reader;
+    private RulesLog log = new RulesLog();
 
     /** Creates the store without contacting Kafka. */
     public RulesStore(KafkaConnection kafka, TopicCatalogue topics) {
@@ -45,12 +48,12 @@ public final class RulesStore implements AutoCloseable {
 
     /** Returns the newest version, or {@link RulesVersion#NONE}. */
     public RulesVersion newest() {
-        return read().newest();
+        return read(RulesLog::newest);
     }
 
     /** Returns the last 20 versions, newest first. */
     public List<RulesVersion> versions() {
-        return read().versions();
+        return read(RulesLog::versions);
     }
 
     /**
@@ -73,12 +76,12 @@ public final class RulesStore implements AutoCloseable {
         KafkaProducer<byte[], byte[]> producer = openProducer();
         try {
             producer.send(record).get();
-            RulesLog log = read();
-            for (String obsolete : log.obsolete()) {
+            Optional<RulesVersion> stored = read(now -> now.versionOf(key));
+            for (String obsolete : obsolete()) {
                 // If a tombstone is lost, the next writer sends it again.
                 var unused = producer.send(new ProducerRecord<>(partition.topic(), 0, obsolete.getBytes(UTF_8), null));
             }
-            return log.versionOf(key);
+            return stored;
         } catch (ExecutionException e) {
             throw new KafkaException(
                     "cannot write to " + partition.topic() + ": " + e.getCause() + "; read the rules to see whether"
@@ -100,16 +103,40 @@ public final class RulesStore implements AutoCloseable {
         return stored.get();
     }
 
-    private synchronized RulesLog read() {
-        RulesLog log = new RulesLog();
-        reader.seekToBeginning(List.of(partition));
-        reader.readToEnd(log::apply);
-        return log;
+    private synchronized List<String> obsolete() {
+        return log.obsolete();
+    }
+
+    private synchronized <T> T read(Function<RulesLog, T> query) {
+        RulesLog known = log;
+        // After a failure, the next call reads from the beginning.
+        log = new RulesLog();
+        if (known.newest().number() == 0 || !readOn(known)) {
+            known = new RulesLog();
+            reader.seekToBeginning(List.of(partition));
+            reader.readToEnd(known::apply);
+        }
+        log = known;
+        return query.apply(log);
+    }
+
+    /**
+     * Applies the records from the newest known version on. Returns false if the record of that version is gone, because
+     * the Kafka topic was compacted or recreated. The log is then useless.
+     */
+    private boolean readOn(RulesLog known) {
+        var isKnown = known.newestRecord();
+        AtomicBoolean isFound = new AtomicBoolean();
+        reader.consumer().seek(partition, known.newestOffset());
+        reader.readToEnd(record -> {
+            isFound.compareAndSet(false, isKnown.test(record));
+            known.apply(record);
+        });
+        return isFound.get();
     }
 
     private KafkaProducer<byte[], byte[]> openProducer() {
         Map<String, Object> settings = kafka.producer(CLIENT_ID);
-        settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT_MILLIS);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);

@@ -81,22 +81,39 @@ class RulesStoreIT {
     }
 
     @Test
+    void shouldReadOnlyNewVersionsUnlessTheTopicWasRecreated() throws Exception {
+        RulesVersion first = store.set(silence("a"), "");
+        store.set(silence("b"), "");
+        assertThat(store.versions()).last().isSameAs(first);
+
+        recreateTopic();
+        RulesStore other = started.add(new RulesStore(kafka, topics));
+        Stream.of("c", "d", "e").forEach(name -> other.set(silence(name), ""));
+
+        assertThat(store.versions()).isEqualTo(other.versions());
+    }
+
+    @Test
     @Tag("slow")
     void shouldKeepTheRulesInUseAndFollowARecreatedTopic() throws Exception {
         Stream.of("a", "b", "c").forEach(name -> store.set(silence(name), ""));
         RulesFollower follower = follow();
 
-        try (Admin admin = Admin.create(kafka.base("test"))) {
-            admin.deleteTopics(List.of(topics.rules())).all().get();
-            await().until(() -> !admin.listTopics().names().get().contains(topics.rules()));
-        }
-        createTopic();
+        recreateTopic();
 
         assertThat(store.newest()).isEqualTo(RulesVersion.NONE);
         assertThat(follower.current().version().text()).isEqualTo(silence("c"));
         RulesVersion first = store.set(silence("d"), "");
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> follower.current().version().equals(first));
+    }
+
+    private void recreateTopic() throws Exception {
+        try (Admin admin = Admin.create(kafka.base("test"))) {
+            admin.deleteTopics(List.of(topics.rules())).all().get();
+            await().until(() -> !admin.listTopics().names().get().contains(topics.rules()));
+        }
+        createTopic();
     }
 
     private RulesFollower follow() {
