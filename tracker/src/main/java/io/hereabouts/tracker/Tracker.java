@@ -162,7 +162,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     private TrackerStatus status() {
         List<RuleProblem> problems = Stream.concat(resolver.problems().stream(), idleWebhooks.stream())
                 .toList();
-        return new TrackerStatus(process, version, stored.current().refusal(), full, problems);
+        return new TrackerStatus(process, version, stored.current().refusal(), full, TrackerStatus.byHash(problems));
     }
 
     /** Repeats a step on a thread of its own until the tracker is closed. */

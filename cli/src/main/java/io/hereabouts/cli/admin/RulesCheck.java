@@ -49,8 +49,8 @@ final class RulesCheck {
                 RulesMonitor monitor = wiring.rulesMonitor()) {
             RulesVersion version = store.newest();
             long newest = version.number();
-            webhooks = monitor.webhooks(version);
-            RulesStatus status = monitor.status();
+            RulesStatus status = monitor.status(version);
+            webhooks = status.webhooks();
             List<Follower> differing = status.processes().stream()
                     .filter(each -> each.version() != newest || each.refusal() != null)
                     .toList();
@@ -64,7 +64,7 @@ final class RulesCheck {
             String findings = Stream.concat(differing.stream(), status.problems().stream())
                     .map(Object::toString)
                     .collect(Collectors.joining("\n", stored + "; ", ""));
-            if (status.behind(newest).stream().anyMatch(each -> each.refusal() != null)) {
+            if (differing.stream().anyMatch(each -> each.version() < newest && each.refusal() != null)) {
                 throw new FailedException(findings);
             }
             stateIfRead = Check.State.WARNING;

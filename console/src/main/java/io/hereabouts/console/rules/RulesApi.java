@@ -160,13 +160,13 @@ public final class RulesApi implements AutoCloseable {
 
     private Status status() throws InterruptedException {
         RulesVersion newest = store.newest();
-        RulesStatus status = monitor.status();
+        RulesStatus status = monitor.status(newest);
         return new Status(
                 newest.number(),
                 config.rulesFile().map(Path::toString).orElse(null),
                 status.processes(),
                 status.problems(),
-                monitor.webhooks(newest));
+                status.webhooks());
     }
 
     private Applied putAll(Request request) throws Exception {

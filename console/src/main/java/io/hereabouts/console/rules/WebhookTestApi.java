@@ -43,7 +43,7 @@ final class WebhookTestApi {
         if (!store.newest().webhooks().containsKey(name)) {
             throw new HttpStatusException(404, "there is no rule webhooks." + name + "; save the webhook first");
         }
-        if (monitor.status().processes().stream().noneMatch(each -> each.kind().equals("tracker"))) {
+        if (monitor.processes().stream().noneMatch(each -> each.kind().equals("tracker"))) {
             throw new HttpStatusException(503, "no tracker is running; start 'hereabouts tracker'");
         }
         try {

@@ -1,5 +1,14 @@
 package io.hereabouts.rules.store;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import io.hereabouts.runtime.kafka.RuleProblem;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.rules.store.RulesStatus.Follower;
 import io.hereabouts.rules.webhook.WebhookStatus;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
@@ -28,10 +37,18 @@ import org.jspecify.annotations.Nullable;
 public final class RulesMonitor implements AutoCloseable {
 
     private static final String CLIENT_ID = "hereabouts-rules-status";
+    private static final String FAILURE = "cannot find out which rules the processes use: ";
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final Duration POLL = Duration.ofMillis(100);
 
     private record Clients(Admin admin, EdgesLog leases) {}
+
+    private interface Query<T> {
+        T answer(Clients open) throws ExecutionException, InterruptedException;
+    }
+
+    /** Makes the requests of {@link #await}, because Kafka's clients have no deadline for several requests together. */
+    private final ExecutorService background = Executors.newSingleThreadExecutor(DaemonThreads.named(CLIENT_ID));
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
@@ -47,32 +64,29 @@ public final class RulesMonitor implements AutoCloseable {
         this.edgeTimeout = edgeTimeout;
     }
 
-    public synchronized RulesStatus status() throws InterruptedException {
-        Clients open = open();
-        try {
-            List<TrackerStatus> trackers = trackers(new ConsumerGroups(open.admin));
-            List<Follower> processes = edges(open.leases);
-            trackers.forEach(each -> processes.add(new Follower(
-                    "tracker", each.name(), each.version(), each.refusal().orElse(null))));
+    /** Returns the running processes, and what the trackers report about the rules of a version. */
+    public RulesStatus status(RulesVersion version) throws InterruptedException {
+        Map<String, Long> webhooks = version.webhooks();
+        return ask(open -> {
+            List<TrackerStatus> trackers = trackers(open.admin);
             return new RulesStatus(
-                    processes,
-                    trackers.stream()
-                            .flatMap(each -> each.problems().stream())
-                            .distinct()
-                            .toList());
-        } catch (ExecutionException | KafkaException e) {
-            close();
-            throw new KafkaException("cannot find out which rules the processes use: " + e.getMessage(), e);
-        }
+                    processes(open.leases, trackers),
+                    problems(version, trackers),
+                    webhooks.isEmpty() ? List.of() : WebhookStatus.read(open.admin, topics, webhooks));
+        });
     }
 
-    /** Returns the status of each webhook in a version of the rules, in the order of the document. */
-    public synchronized List<WebhookStatus> webhooks(RulesVersion version) throws InterruptedException {
-        Map<String, Long> webhooks = version.webhooks();
+    /** Returns the running edges, and then the running trackers. */
+    public List<Follower> processes() throws InterruptedException {
+        return ask(open -> processes(open.leases, trackers(open.admin)));
+    }
+
+    private synchronized <T> T ask(Query<T> query) throws InterruptedException {
         try {
-            return webhooks.isEmpty() ? List.of() : WebhookStatus.read(open().admin, topics, webhooks);
-        } catch (ExecutionException e) {
-            throw new KafkaException("cannot read the status of the webhooks: " + e.getMessage(), e);
+            return query.answer(open());
+        } catch (ExecutionException | KafkaException e) {
+            closeClients();
+            throw new KafkaException(FAILURE + e.getMessage(), e);
         }
     }
 
@@ -87,21 +101,36 @@ public final class RulesMonitor implements AutoCloseable {
     }
 
     /**
-     * Waits until all running processes use a version or a newer one.
+     * Waits until all running processes use a version or a newer one. Returns by the timeout, however slow Kafka is.
      *
-     * @return the processes that still do not after the timeout
+     * @return the processes that did not use the version when Kafka last answered
+     * @throws KafkaException if a request has failed, or Kafka has not answered once within the timeout
      */
     public List<Follower> await(long version, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        List<Follower> behind = status().behind(version);
-        while (!behind.isEmpty() && System.nanoTime() - deadline < 0) {
+        List<Follower> behind = List.of();
+        while (true) {
+            Future<List<Follower>> answer = background.submit(() -> processes());
+            try {
+                behind = answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS).stream()
+                        .filter(each -> each.version() < version)
+                        .toList();
+            } catch (ExecutionException e) {
+                throw new KafkaException(e.getCause().getMessage(), e);
+            } catch (TimeoutException e) {
+                answer.cancel(false);
+                if (behind.isEmpty()) {
+                    throw new KafkaException(FAILURE + "Kafka has not answered within " + timeout.toSeconds() + " s", e);
+                }
+            }
+            if (behind.isEmpty() || deadline - System.nanoTime() < POLL.toNanos()) {
+                return behind;
+            }
             TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
-            behind = status().behind(version);
         }
-        return behind;
     }
 
-    private List<Follower> edges(EdgesLog leases) {
+    private List<Follower> processes(EdgesLog leases, List<TrackerStatus> trackers) {
         leases.readToEnd();
         long now = System.currentTimeMillis();
         List<Follower> running = new ArrayList<>();
@@ -111,23 +140,42 @@ public final class RulesMonitor implements AutoCloseable {
                 running.add(new Follower("edge", edge.value(), lease.rulesVersion(), refusal));
             }
         });
+        trackers.forEach(each -> running.add(new Follower("tracker", each.name(), each.version(), each.refusal().orElse(null))));
         return running;
     }
 
-    private List<TrackerStatus> trackers(ConsumerGroups groups) throws ExecutionException, InterruptedException {
+    private static List<RuleProblem> problems(RulesVersion version, List<TrackerStatus> trackers) {
+        Set<RuleProblem> problems = new LinkedHashSet<>();
+        if (trackers.stream().anyMatch(tracker -> !tracker.problems().isEmpty())) {
+            version.json().ifPresent(document -> document.forEachEntry((key, rules) -> {
+                for (Map.Entry<String, JsonNode> rule : rules.properties()) {
+                    trackers.forEach(tracker -> tracker.problemOf(key, rule.getKey()).ifPresent(problems::add));
+                }
+            }));
+        }
+        return List.copyOf(problems);
+    }
+
+    private List<TrackerStatus> trackers(Admin admin) throws ExecutionException, InterruptedException {
+        ConsumerGroups groups = new ConsumerGroups(admin);
         if (groups.members(topics.eventForwarderGroup()).orElse(0) == 0) {
             return List.of();
         }
         List<TrackerStatus> statuses = groups.trackerStatuses(topics);
         return statuses.isEmpty()
-                ? List.of(new TrackerStatus("(starting)", 0, Optional.empty(), Optional.empty(), List.of()))
+                ? List.of(new TrackerStatus("(starting)", 0, Optional.empty(), Optional.empty(), Map.of()))
                 : statuses.stream()
                         .sorted(Comparator.comparing(TrackerStatus::name))
                         .toList();
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
+        background.shutdownNow();
+        closeClients();
+    }
+
+    private synchronized void closeClients() {
         Clients open = clients;
         clients = null;
         if (open != null) {

@@ -1,5 +1,6 @@
 package io.hereabouts.rules.store;
 
+import io.hereabouts.rules.webhook.WebhookStatus;
 import io.hereabouts.runtime.kafka.RuleProblem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -7,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the running edges and trackers report about the rules. Immutable.
  *
- * @param problems the distinct problems of single rules
+ * @param problems the distinct problems of single rules, in the order of the document
+ * @param webhooks the status of each webhook, in the order of the document
  */
-public record RulesStatus(List<Follower> processes, List<RuleProblem> problems) {
+public record RulesStatus(List<Follower> processes, List<RuleProblem> problems, List<WebhookStatus> webhooks) {
 
     /**
      * A running process that follows the rules.
@@ -26,10 +28,5 @@ public record RulesStatus(List<Follower> processes, List<RuleProblem> problems) 
             return kind + " " + name + (version == 0 ? " uses no rules" : " uses version " + version)
                     + (refusal == null ? "" : ", because " + refusal);
         }
-    }
-
-    /** Returns the processes that use neither this version nor a newer one. */
-    public List<Follower> behind(long version) {
-        return processes.stream().filter(each -> each.version() < version).toList();
     }
 }

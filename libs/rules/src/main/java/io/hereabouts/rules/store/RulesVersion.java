@@ -1,5 +1,7 @@
 package io.hereabouts.rules.store;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
 import io.hereabouts.rules.RulesText;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.util.LinkedHashMap;
@@ -24,17 +26,22 @@ public record RulesVersion(long number, String text, String user, long storedAt,
      * of the document. The rest of the document need not be valid. Takes time linear in the length of the text.
      */
     public Map<String, Long> webhooks() {
+        // No tracker uses a malformed version, so it removes no webhook.
+        return json().map(this::webhooksIn).orElse(earlierWebhooks);
+    }
+
+    private Map<String, Long> webhooksIn(JsonNode document) {
         Map<String, Long> webhooks = new LinkedHashMap<>();
+        document.path("webhooks").forEachEntry((name, rule) -> webhooks.put(name, addedAt(name)));
+        return webhooks;
+    }
+
+    /** Returns the keys and values of the document, or empty if it is malformed. */
+    Optional<JsonNode> json() {
         try {
-            RulesText.of(text)
-                    .json()
-                    .path("webhooks")
-                    .fieldNames()
-                    .forEachRemaining(name -> webhooks.put(name, addedAt(name)));
-            return webhooks;
+            return Optional.of(RulesText.of(text).json());
         } catch (InvalidDocumentException e) {
-            // No tracker uses such a version, so it removes no webhook.
-            return earlierWebhooks;
+            return Optional.empty();
         }
     }
 
