@@ -34,7 +34,8 @@ final class EdgeUptime {
     /** Applies a heartbeat. Heartbeats must be passed in their order in the Kafka topic {@code edges}. */
     void onHeartbeat(EdgeId edge, Lease lease) {
         // An edge acquires its lease early in its startup, but advertises an address only once it accepts clients.
-        if (lease.http().isEmpty()) {
+        // It writes its last heartbeat after it has closed their connections.
+        if (lease.http().isEmpty() || lease.stopped()) {
             return;
         }
         long now = lease.appendedAt();

@@ -14,7 +14,7 @@ class EdgeUptimeTest {
 
     private void heartbeats(String edge, String run, int... seconds) {
         for (int second : seconds) {
-            uptime.onHeartbeat(EdgeId.of(edge), new Lease(run, "host", "host:9400", 1, 1, 0, "", 0, second * 1_000L));
+            uptime.onHeartbeat(EdgeId.of(edge), new Lease(run, "host", "host:9400", 1, 1, 0, "", false, 0, second * 1_000L));
         }
     }
 
@@ -77,9 +77,10 @@ class EdgeUptimeTest {
     }
 
     @Test
-    void shouldNotCountTheTimeInWhichAnEdgeStarts() {
-        uptime.onHeartbeat(EdgeId.of("east"), new Lease("first", "host", "", 1, 1, 0, "", 0, 90_000));
+    void shouldNotCountTheTimeInWhichAnEdgeStartsOrStops() {
+        uptime.onHeartbeat(EdgeId.of("east"), new Lease("first", "host", "", 1, 1, 0, "", false, 0, 90_000));
         heartbeats("east", "first", 100, 110);
+        uptime.onHeartbeat(EdgeId.of("east"), new Lease("first", "host", "host:9400", 1, 1, 0, "", true, 0, 115_000));
 
         assertThat(periods()).containsExactly("100-110");
     }

@@ -143,9 +143,16 @@ public final class ClusterMember {
             KafkaTopics.delete(config, FLUSH_TIMEOUT);
         }
         long start = System.nanoTime();
-        if (loop.await(interestsFlushed, FLUSH_TIMEOUT) && (neverServed || isVacant)) {
+        if (!loop.await(interestsFlushed, FLUSH_TIMEOUT)) {
+            return;
+        }
+        if (neverServed || isVacant) {
             loop.execute(lease::end);
             var unused = loop.await(lease::isStored, FLUSH_TIMEOUT.minusNanos(System.nanoTime() - start));
+        } else {
+            loop.execute(lease::stop);
+            // This waits only until the producer has the record. The producer sends it before it closes.
+            var unused = loop.await(lease::isStored, Duration.ZERO);
         }
     }
 

@@ -34,6 +34,7 @@ final class Lease {
     private String rulesRefusal = "";
     private @Nullable Long renewedAt;
     private boolean lost;
+    private boolean stopped;
     private boolean ended;
 
     /**
@@ -53,10 +54,10 @@ final class Lease {
 
     /** Encodes the current state of the lease as a value for the Kafka topic {@code edges}. */
     public byte[] record() {
-        return Framing.encode(new EdgeLease(host, generation, ready, run, http, rulesVersion, rulesRefusal));
+        return Framing.encode(new EdgeLease(host, generation, ready, run, http, rulesVersion, rulesRefusal, stopped));
     }
 
-    /** Writes the lease to Kafka again as a heartbeat, unless {@link #lose} or {@link #end} was called. */
+    /** Writes the lease to Kafka again as a heartbeat, unless {@link #lose}, {@link #stop} or {@link #end} was called. */
     public void renew() {
         if (lost || ended) {
             return;
@@ -111,6 +112,13 @@ final class Lease {
     public Optional<Duration> age(long now) {
         Long at = renewedAt;
         return at == null ? Optional.empty() : Optional.of(Duration.ofMillis(Math.max(0, now - at)));
+    }
+
+    /** Writes a last heartbeat, which says that the edge has stopped. */
+    public void stop() {
+        stopped = true;
+        renew();
+        ended = true;
     }
 
     /** Deletes the lease from Kafka, unless it was lost. */

@@ -176,7 +176,7 @@ class LeaseClaimIT {
     }
 
     private static byte[] lease(String run) {
-        return Framing.encode(new EdgeLease("h", 1, 1, run, "", 0L, ""));
+        return Framing.encode(new EdgeLease("h", 1, 1, run, "", 0L, "", false));
     }
 
     private static byte[] removal(RemovalPhase phase) {

@@ -360,7 +360,7 @@ class EdgeRemovalIT {
 
     /** Writes a heartbeat of the edge whose Kafka timestamp is the given time in the past. */
     private void heartbeat(Duration ago) throws Exception {
-        byte[] lease = Framing.encode(new EdgeLease("h", 1, 1, "run", "", 0L, ""));
+        byte[] lease = Framing.encode(new EdgeLease("h", 1, 1, "run", "", 0L, "", false));
         producer.send(new ProducerRecord<>(
                         TOPICS.edges(), 0, System.currentTimeMillis() - ago.toMillis(), Keys.lease(edge), lease))
                 .get();

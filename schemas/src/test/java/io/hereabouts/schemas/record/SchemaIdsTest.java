@@ -124,7 +124,7 @@ class SchemaIdsTest {
         lease.put("generation", 1);
         lease.put("ready", 2);
 
-        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", 1, 2, "", "", 0L, ""));
+        assertThat(codec.decode(written(OLD, lease))).isEqualTo(new EdgeLease("h", 1, 2, "", "", 0L, "", false));
     }
 
     @Test

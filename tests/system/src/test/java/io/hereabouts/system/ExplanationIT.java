@@ -69,7 +69,7 @@ class ExplanationIT {
                 false,
                 0,
                 null);
-        EdgeLease lease = new EdgeLease("host", 1, 1, "run", "", 0L, "");
+        EdgeLease lease = new EdgeLease("host", 1, 1, "run", "", 0L, "", false);
         try (TopicAdmin admin = new TopicAdmin(kafka, topics);
                 KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("test"))) {
             admin.create(topics.fixed());

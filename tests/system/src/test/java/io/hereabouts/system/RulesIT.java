@@ -261,6 +261,12 @@ class RulesIT {
             assertThat(status.findValues("version")).containsOnly(applied.path("version"));
             assertThat(status.at("/problems/0").toString()).contains("collections", "depots", "has no geofences yet");
         });
+
+        cluster.add(MqttTestClient.create(edge.port(), "meter").startSession(60));
+        edge.close();
+        assertThat(status().findValuesAsText("kind"))
+                .as("an edge that keeps its lease for a session is not waited for")
+                .containsExactly("tracker");
     }
 
     @Test

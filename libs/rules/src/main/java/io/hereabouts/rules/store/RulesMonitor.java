@@ -135,7 +135,7 @@ public final class RulesMonitor implements AutoCloseable {
         long now = System.currentTimeMillis();
         List<Follower> running = new ArrayList<>();
         new TreeMap<>(leases.registry().leases()).forEach((edge, lease) -> {
-            if (lease.age(now).compareTo(edgeTimeout) < 0) {
+            if (!lease.stopped() && lease.age(now).compareTo(edgeTimeout) < 0) {
                 String refusal = lease.rulesRefusal().isEmpty() ? null : lease.rulesRefusal();
                 running.add(new Follower("edge", edge.value(), lease.rulesVersion(), refusal));
             }

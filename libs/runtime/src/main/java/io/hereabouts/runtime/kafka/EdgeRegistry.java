@@ -34,6 +34,7 @@ public final class EdgeRegistry {
      * @param ready the generation in which all interests of the edge are active
      * @param rulesVersion the version of the rules that the edge uses; 0 for none
      * @param rulesRefusal the reason why the edge has refused newer rules, or an empty string
+     * @param stopped whether the edge has shut down in order, and keeps the lease only for its sessions
      * @param offset the offset of the heartbeat in the Kafka topic {@code edges}
      * @param appendedAt the log append time of the heartbeat, in epoch milliseconds
      */
@@ -45,6 +46,7 @@ public final class EdgeRegistry {
             int ready,
             long rulesVersion,
             String rulesRefusal,
+            boolean stopped,
             long offset,
             long appendedAt) {
 
@@ -137,6 +139,7 @@ public final class EdgeRegistry {
                         lease.getReady(),
                         lease.getRulesVersion(),
                         lease.getRulesRefusal(),
+                        lease.getStopped(),
                         offset,
                         appendedAt));
         return new EdgeEvent(edge, EdgeEvent.Kind.HEARTBEAT);

@@ -30,10 +30,10 @@ class EdgeRegistryTest {
         heartbeat(EDGE, "two", 120);
         heartbeat(OTHER, "one", 130);
 
-        assertThat(registry.lease(EDGE)).isEqualTo(new Lease("two", "host-two", "h:1", 2, 3, 0, "", 1, 120));
+        assertThat(registry.lease(EDGE)).isEqualTo(new Lease("two", "host-two", "h:1", 2, 3, 0, "", false, 1, 120));
         assertThat(read(150, Keys.lease(EDGE), null)).contains(new EdgeEvent(EDGE, EdgeEvent.Kind.LEASE_DELETED));
         assertThat(registry.lease(EDGE)).isNull();
-        assertThat(registry.lease(OTHER)).isEqualTo(new Lease("one", "host-one", "h:1", 2, 3, 0, "", 2, 130));
+        assertThat(registry.lease(OTHER)).isEqualTo(new Lease("one", "host-one", "h:1", 2, 3, 0, "", false, 2, 130));
         assertThat(registry.end()).isEqualTo(4);
     }
 
@@ -80,7 +80,7 @@ class EdgeRegistryTest {
     }
 
     private void heartbeat(EdgeId edge, String run, long at) {
-        assertThat(read(at, Keys.lease(edge), Framing.encode(new EdgeLease("host-" + run, 2, 3, run, "h:1", 0L, ""))))
+        assertThat(read(at, Keys.lease(edge), Framing.encode(new EdgeLease("host-" + run, 2, 3, run, "h:1", 0L, "", false))))
                 .contains(new EdgeEvent(edge, EdgeEvent.Kind.HEARTBEAT));
     }
 
