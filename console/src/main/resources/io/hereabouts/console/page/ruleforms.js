@@ -293,6 +293,13 @@ export const FORMS = {
             FORMAT,
             ...RECEIVER,
             { name: 'secret-file', label: 'File with the secret that signs the requests', isRare: true },
+            {
+                name: 'skip',
+                label: 'Ids of events to skip',
+                type: 'list',
+                hint: 'If the receiver keeps failing on one event, copy its id from the last error.',
+                isRare: true,
+            },
         ],
     },
 };

@@ -114,7 +114,7 @@ function delivery({ state, backlog, oldest, lastDelivery, lastError, lastErrorTi
             ? `Backlog of ${count(backlog, 'event')}${oldest ? `, the oldest for ${age(oldest)}` : ''}`
             : 'No backlog',
         lastDelivery ? `last delivery ${age(lastDelivery)} ago` : 'nothing delivered yet',
-        refused > 0 && `${number(refused)} refused by the receiver`,
+        refused > 0 && `${number(refused)} refused or skipped`,
         lost > 0 && `up to ${number(lost)} expired unsent`,
     ];
     const when = lastErrorTime ? ` (${moment(lastErrorTime)})` : '';

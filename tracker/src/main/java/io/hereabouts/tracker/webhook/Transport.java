@@ -73,7 +73,10 @@ final class Transport implements AutoCloseable {
 
     private CompletableFuture<Outcome> post(WebhookRule rule, ConsumerRecord<byte[], byte[]> record) {
         try {
-            return requests.post(rule, Event.of(Framing.decode(record.value(), Publication.class)));
+            Event event = Event.of(Framing.decode(record.value(), Publication.class));
+            return rule.skip().contains(event.id())
+                    ? CompletableFuture.completedFuture(Outcome.refused("the rule skips event " + event.id()))
+                    : requests.post(rule, event).thenApply(outcome -> outcome.naming(event));
         } catch (UndecodableException e) {
             return CompletableFuture.completedFuture(Outcome.refused("the event is undecodable: " + e.getMessage()));
         }

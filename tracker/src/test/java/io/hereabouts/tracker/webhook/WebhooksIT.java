@@ -201,7 +201,7 @@ class WebhooksIT {
     }
 
     @Test
-    void shouldCountAndKeepTheBacklogUntilTheUrlIsCorrected() throws Exception {
+    void shouldCountAndKeepTheBacklogUntilTheUrlIsCorrectedAndSkipAnEventOnRequest() throws Exception {
         commit(0, many("exit-"));
         commit(0, many("a-"));
         commit(1, many("b-"));
@@ -211,7 +211,7 @@ class WebhooksIT {
 
         WebhookStatus status =
                 awaitStatus(wrong, now -> now.state().equals(WebhookStatus.FAILING) && now.backlog() == 80);
-        assertThat(status.lastError()).isEqualTo("cannot connect: Connection refused");
+        assertThat(status.lastError()).matches("cannot connect: Connection refused \\(event [ab]-0\\)");
         assertThat(TestEvents.send(kafka, topics, "dispatch"))
                 .contains(new WebhookTestResult(false, null, "cannot connect: Connection refused"));
         await().until(() ->
@@ -221,14 +221,18 @@ class WebhooksIT {
                         .value())
                 .isPositive();
 
-        webhooks.update(List.of(webhook("dispatch", 0, receiver.url("/right"))));
+        String corrected = "events: 'sites/enter/#', url: '" + receiver.url("/right") + "', skip: [a-0]";
+        webhooks.update(List.of(new StoredWebhook(Hooks.rule("dispatch", corrected), 0)));
 
-        await().until(() -> receiver.posts().size() >= 80 && logLines().size() > 1);
-        assertThat(idsAt("/right")).filteredOn(id -> id.startsWith("a-")).isEqualTo(many("a-"));
+        await().until(() -> receiver.posts().size() >= 79 && logLines().size() > 2);
+        assertThat(idsAt("/right")).filteredOn(id -> id.startsWith("a-")).isEqualTo(many("a-").subList(1, 40));
         assertThat(idsAt("/right")).filteredOn(id -> id.startsWith("b-")).isEqualTo(many("b-"));
         assertThat(logLines())
-                .containsExactly(
+                .map(line -> line.replaceFirst(" \\(event .*", ""))
+                .containsExactlyInAnyOrder(
                         "Webhook dispatch cannot send, so its events wait in Kafka: cannot connect: Connection refused",
+                        "Webhook dispatch has written an event to the Kafka topic dead-letters: the rule skips event a-0;"
+                                + " logged at most once a minute",
                         "Webhook dispatch no longer fails");
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.rules.webhook;
 
+import java.util.Set;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.event.RuleKeys;
 import io.hereabouts.runtime.settings.StrictObject;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
  * @param secretFile the file that contains the secrets with which requests are signed
  * @param body the template of the requests' bodies; without it, the body is the event
  * @param replayed whether the events of replayed fixes are sent too
+ * @param skip the ids of events that become dead letters instead of being sent
  */
 public record WebhookRule(
         String name,
@@ -25,7 +27,8 @@ public record WebhookRule(
         Optional<String> urlFile,
         Optional<String> secretFile,
         Optional<BodyTemplate> body,
-        boolean replayed) {
+        boolean replayed,
+        Set<String> skip) {
 
     /** The maximum number of webhooks. Each one costs every tracker a Kafka consumer with two threads. */
     public static final int MAX_WEBHOOKS = 50;
@@ -45,8 +48,9 @@ public record WebhookRule(
         Optional<BodyTemplate> body =
                 entry.textOrJson("body").flatMap(text -> entry.attempt("body", () -> BodyTemplate.parse(text)));
         boolean replayed = entry.flag("replayed");
+        Set<String> skip = Set.copyOf(entry.texts("skip"));
         entry.refuseUnknownKeys();
-        return events.map(filter -> new WebhookRule(name, filter, url, urlFile, secretFile, body, replayed));
+        return events.map(filter -> new WebhookRule(name, filter, url, urlFile, secretFile, body, replayed, skip));
     }
 
     private static TopicFilter events(String text) {
