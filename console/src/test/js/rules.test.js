@@ -182,6 +182,19 @@ describe('rulebook.js', () => {
         ]);
     });
 
+    it('should keep the URL of a chat channel out of the rules', async (test) => {
+        const sent = serve(test, { file: 'url-1' });
+        const [url, body] = ['https://chat.example/token', PRESETS.slack.body('hi')];
+        await saveRules([
+            { key: 'webhooks', name: 'chat', keys: { url, 'url-file': 'old', body } },
+            { key: 'webhooks', name: 'own', keys: { url: 'http://own' } },
+        ]);
+        assert.deepEqual(sent, [
+            ['POST', undefined, { url }],
+            ['PATCH', '"7"', { webhooks: { chat: { 'url-file': 'url-1', body }, own: { url: 'http://own' } } }],
+        ]);
+    });
+
     it('should save nothing if the rule was changed, deleted or added meanwhile', async (test) => {
         const sent = serve(test, { silence: { a: { after: 2 } } });
         for (const change of [{ name: 'a', before: { after: 1 } }, { name: 'b', before: { after: 1 } }, { name: 'a' }])

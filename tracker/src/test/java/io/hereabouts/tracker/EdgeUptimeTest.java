@@ -14,7 +14,8 @@ class EdgeUptimeTest {
 
     private void heartbeats(String edge, String run, int... seconds) {
         for (int second : seconds) {
-            uptime.onHeartbeat(EdgeId.of(edge), new Lease(run, "host", "host:9400", 1, 1, 0, "", false, 0, second * 1_000L));
+            uptime.onHeartbeat(
+                    EdgeId.of(edge), new Lease(run, "host", "host:9400", 1, 1, 0, "", false, 0, second * 1_000L));
         }
     }
 

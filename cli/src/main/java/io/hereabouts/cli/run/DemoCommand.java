@@ -121,6 +121,8 @@ public final class DemoCommand implements Callable<Integer> {
                 Map.of(
                         "data",
                         directory.toString(),
+                        "webhooks.secrets-directory",
+                        directory.resolve("secrets").toString(),
                         "kafka.port",
                         "0",
                         "console.port",

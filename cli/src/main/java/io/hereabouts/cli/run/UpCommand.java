@@ -46,7 +46,9 @@ public final class UpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        StackSettings settings = options.load();
+        // Here the console and the tracker share a disk, so the console can store the secrets of webhooks.
+        String secrets = options.load().data().resolve("secrets").toString();
+        StackSettings settings = options.load(Map.of("webhooks.secrets-directory", secrets), Map.of());
         Wiring wiring = Wiring.of(settings);
         ConsoleConfig.of(settings, wiring.kafka(), Map.of());
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();

@@ -31,6 +31,7 @@ import javax.net.ssl.TrustManagerFactory;
  * @param edge the URL at which the console connects to an edge as an MQTT client. It always has a port, and the scheme
  *     {@code mqtt}, {@code mqtts}, {@code ws} or {@code wss}.
  * @param rulesFile the file that owns the rules, so that the console must not change them
+ * @param secrets the directory of secrets, if the console shares it with the trackers
  */
 public record ConsoleConfig(
         String host,
@@ -45,6 +46,7 @@ public record ConsoleConfig(
         DescriptorLimits descriptors,
         ResolutionLimits resolution,
         Optional<Path> rulesFile,
+        Optional<Path> secrets,
         KafkaConnection kafka,
         TopicCatalogue topics,
         Duration edgeTimeout,
@@ -83,6 +85,7 @@ public record ConsoleConfig(
                         settings.neighborhood().maxEntities(),
                         settings.neighborhood().maxTime())),
                 settings.rules().file(),
+                settings.webhooks().secretsDirectory(),
                 kafka,
                 Settings.topics(settings),
                 settings.router().edgeTimeout(),

@@ -1,6 +1,7 @@
 // The page's copy of the stored rules, and the requests that read and change them.
 
-import { documentOf, get, request, settled, statusOf } from './api.js';
+import { documentOf, get, post, request, settled, statusOf } from './api.js';
+import { bodyOf, PRESETS } from './bodies.js';
 import { areStored, conflictIn, patchOf, rulesOf } from './ruleset.js';
 import { rulesLoaded, rulesSaved } from './signals.js';
 
@@ -74,16 +75,32 @@ export async function announce(outcome) {
 }
 
 /**
+ * Has the console store a new URL of a chat service in a file, because such a URL is a secret. Returns the change with
+ * that file in place of the URL.
+ *
+ * @param {Change} change
+ * @returns {Promise<Change>}
+ */
+async function withoutSecret(change) {
+    const { url, ...keys } = change.keys ?? {};
+    const isChat = change.key === 'webhooks' && (bodyOf(keys)?.format ?? '') in PRESETS;
+    if (!isChat || typeof url !== 'string' || url === change.before?.url) return change;
+    const { file } = await post('rules/url-files', { url });
+    return { ...change, keys: { ...keys, 'url-file': file } };
+}
+
+/**
  * Stores all changes in one version, or none of them. Other users may have changed other rules since the user has seen
  * them. If they have changed one of these rules, the promise is rejected with a Conflict.
  *
- * @param {Change[]} changes
+ * @param {Change[]} wanted
  * @param {string} outcome a sentence that tells the user about the success
  */
-export async function saveRules(changes, outcome) {
+export async function saveRules(wanted, outcome) {
     const { version, rules } = await readRules();
-    const conflict = conflictIn(rules, changes);
+    const conflict = conflictIn(rules, wanted);
     if (conflict) throw new Conflict(conflict);
+    const changes = await Promise.all(wanted.map(withoutSecret));
     try {
         await request('PATCH', 'rules', patchOf(changes), null, ifMatch(version));
     } catch (error) {

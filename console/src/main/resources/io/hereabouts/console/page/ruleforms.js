@@ -134,9 +134,7 @@ const RECEIVER = [
     {
         name: 'url-file',
         label: 'Or a file that contains the URL',
-        hint:
-            'The URL of a chat channel is a secret, and every administrator can read the rules. ' +
-            "To keep it out of them, put it into a file in the trackers' webhooks.secrets-directory.",
+        hint: 'The URL of a chat channel is a secret, so it is kept in a file on the server, and not in the rules.',
     },
     {
         name: 'message',

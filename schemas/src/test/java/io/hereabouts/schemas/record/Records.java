@@ -90,7 +90,8 @@ final class Records {
                         integer(r),
                         r.nextBoolean() ? null : integer(r));
             case SchemaIds.EDGE_LEASE ->
-                new EdgeLease(text(r), integer(r), integer(r), text(r), text(r), r.nextLong(), text(r), r.nextBoolean());
+                new EdgeLease(
+                        text(r), integer(r), integer(r), text(r), text(r), r.nextLong(), text(r), r.nextBoolean());
             case SchemaIds.WILL -> new Will(text(r), number(r), bytes(r));
             case SchemaIds.SESSION_CLAIM ->
                 new SessionClaim(

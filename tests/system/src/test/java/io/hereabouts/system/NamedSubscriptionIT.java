@@ -497,7 +497,8 @@ class NamedSubscriptionIT {
         names.forEach((name, properties) -> yaml.append("  " + name + ": " + properties + "\n"));
         Files.move(Files.writeString(directory.resolve("next"), yaml), file(), StandardCopyOption.ATOMIC_MOVE);
         long version = store.set(yaml.toString(), "").number();
-        await().until(() -> monitor.processes().stream().allMatch(edge -> edge.version() >= version || edge.refusal() != null));
+        await().until(() ->
+                monitor.processes().stream().allMatch(edge -> edge.version() >= version || edge.refusal() != null));
     }
 
     /** Publishes about one fixed entity, so that all publications stay in order. */

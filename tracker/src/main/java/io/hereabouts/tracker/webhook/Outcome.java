@@ -75,7 +75,9 @@ record Outcome(Kind kind, @Nullable Integer status, String detail, Optional<Dura
 
     /** Adds the id of the event to a failure, so that an operator can find the event, or skip it. */
     Outcome naming(Event event) {
-        return kind == Kind.FAILED ? new Outcome(kind, status, detail + " (event " + event.id() + ")", retryAfter) : this;
+        return kind == Kind.FAILED
+                ? new Outcome(kind, status, detail + " (event " + event.id() + ")", retryAfter)
+                : this;
     }
 
     static Outcome failed(String detail) {

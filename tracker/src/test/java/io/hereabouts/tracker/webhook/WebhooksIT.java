@@ -225,7 +225,9 @@ class WebhooksIT {
         webhooks.update(List.of(new StoredWebhook(Hooks.rule("dispatch", corrected), 0)));
 
         await().until(() -> receiver.posts().size() >= 79 && logLines().size() > 2);
-        assertThat(idsAt("/right")).filteredOn(id -> id.startsWith("a-")).isEqualTo(many("a-").subList(1, 40));
+        assertThat(idsAt("/right"))
+                .filteredOn(id -> id.startsWith("a-"))
+                .isEqualTo(many("a-").subList(1, 40));
         assertThat(idsAt("/right")).filteredOn(id -> id.startsWith("b-")).isEqualTo(many("b-"));
         assertThat(logLines())
                 .map(line -> line.replaceFirst(" \\(event .*", ""))

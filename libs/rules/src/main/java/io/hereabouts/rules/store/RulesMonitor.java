@@ -1,30 +1,30 @@
 package io.hereabouts.rules.store;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.LinkedHashSet;
-import java.util.Set;
-import io.hereabouts.runtime.kafka.RuleProblem;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.rules.store.RulesStatus.Follower;
 import io.hereabouts.rules.webhook.WebhookStatus;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.runtime.kafka.TrackerStatus;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
@@ -120,7 +120,8 @@ public final class RulesMonitor implements AutoCloseable {
             } catch (TimeoutException e) {
                 answer.cancel(false);
                 if (behind.isEmpty()) {
-                    throw new KafkaException(FAILURE + "Kafka has not answered within " + timeout.toSeconds() + " s", e);
+                    throw new KafkaException(
+                            FAILURE + "Kafka has not answered within " + timeout.toSeconds() + " s", e);
                 }
             }
             if (behind.isEmpty() || deadline - System.nanoTime() < POLL.toNanos()) {
@@ -140,18 +141,21 @@ public final class RulesMonitor implements AutoCloseable {
                 running.add(new Follower("edge", edge.value(), lease.rulesVersion(), refusal));
             }
         });
-        trackers.forEach(each -> running.add(new Follower("tracker", each.name(), each.version(), each.refusal().orElse(null))));
+        trackers.forEach(each -> running.add(new Follower(
+                "tracker", each.name(), each.version(), each.refusal().orElse(null))));
         return running;
     }
 
     private static List<RuleProblem> problems(RulesVersion version, List<TrackerStatus> trackers) {
         Set<RuleProblem> problems = new LinkedHashSet<>();
         if (trackers.stream().anyMatch(tracker -> !tracker.problems().isEmpty())) {
-            version.json().ifPresent(document -> document.forEachEntry((key, rules) -> {
-                for (Map.Entry<String, JsonNode> rule : rules.properties()) {
-                    trackers.forEach(tracker -> tracker.problemOf(key, rule.getKey()).ifPresent(problems::add));
-                }
-            }));
+            version.json()
+                    .ifPresent(document -> document.forEachEntry((key, rules) -> {
+                        for (Map.Entry<String, JsonNode> rule : rules.properties()) {
+                            trackers.forEach(tracker ->
+                                    tracker.problemOf(key, rule.getKey()).ifPresent(problems::add));
+                        }
+                    }));
         }
         return List.copyOf(problems);
     }

@@ -1,7 +1,5 @@
 package io.hereabouts.rules.store;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;

@@ -1,11 +1,11 @@
 package io.hereabouts.rules.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Optional;
 import io.hereabouts.rules.RulesText;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One stored version of the document of rules. Immutable.

@@ -1,11 +1,11 @@
 package io.hereabouts.rules.webhook;
 
-import java.util.Set;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.event.RuleKeys;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -35,6 +35,10 @@ public record WebhookRule(
 
     private static final Pattern FILE = Pattern.compile("[A-Za-z0-9._/-]{1,255}");
 
+    /** The hosts of Slack and Teams, whose URLs let anybody post. */
+    private static final Pattern CHAT_HOST =
+            Pattern.compile("(?i)hooks\\.slack\\.com|.+\\.(webhook\\.office|logic\\.azure|api\\.powerplatform)\\.com");
+
     /** Reads one webhook, and records its problems in {@code entry}. */
     public static Optional<WebhookRule> read(String name, StrictObject entry) {
         RuleKeys.checkName(name, entry);
@@ -63,8 +67,8 @@ public record WebhookRule(
 
     private static WebhookUrl urlWithoutCredentials(String text) {
         WebhookUrl url = WebhookUrl.parse(text);
-        if (url.authorization().isPresent()) {
-            throw new IllegalArgumentException("contains credentials, which must not be stored in the rules;"
+        if (url.authorization().isPresent() || CHAT_HOST.matcher(url.host()).matches()) {
+            throw new IllegalArgumentException("contains credentials or a token, which must not be stored in the rules;"
                     + " put the URL into a file, and name that file in 'url-file'");
         }
         return url;

@@ -51,6 +51,8 @@ class WebhookRuleTest {
                 "events: '#', url: 'https://example.org/a SECRET' | .url: is not a URL: Illegal character",
                 "events: '#', url: 'https://example.org:99999/SECRET' | .url: has an invalid host or port",
                 "events: '#', url: 'https://ann:SECRET@example.org/' | .url: contains credentials",
+                "events: '#', url: 'https://Hooks.Slack.com/services/SECRET' | .url: contains credentials or a token",
+                "events: '#', url: 'https://a.b.logic.azure.com:443/c?sig=SECRET' | .url: contains credentials or a",
                 "events: '#', url: 'http://169.254.169.254/SECRET' | .url: the host has a link-local",
                 "events: '#', url: 'http://[::ffff:169.254.169.254]/' | .url: the host has a link-local",
                 "events: '#', url: 'http://[fe80::1%25nowhere]/' | .url: the host has a link-local",

@@ -479,7 +479,7 @@ public interface StackSettings {
 
     /** The settings of the trackers for the webhooks in the rules. */
     interface Webhooks {
-        /** The only directory from which webhooks read their secrets. If absent, they can read none. */
+        /** The only directory from which webhooks read secrets, and to which a console writes them; absent for none. */
         Optional<Path> secretsDirectory();
     }
 

@@ -80,7 +80,10 @@ class EdgeRegistryTest {
     }
 
     private void heartbeat(EdgeId edge, String run, long at) {
-        assertThat(read(at, Keys.lease(edge), Framing.encode(new EdgeLease("host-" + run, 2, 3, run, "h:1", 0L, "", false))))
+        assertThat(read(
+                        at,
+                        Keys.lease(edge),
+                        Framing.encode(new EdgeLease("host-" + run, 2, 3, run, "h:1", 0L, "", false))))
                 .contains(new EdgeEvent(edge, EdgeEvent.Kind.HEARTBEAT));
     }
 

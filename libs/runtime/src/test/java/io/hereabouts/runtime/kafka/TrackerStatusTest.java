@@ -1,16 +1,15 @@
 package io.hereabouts.runtime.kafka;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TrackerStatusTest {
 
@@ -40,7 +39,8 @@ class TrackerStatusTest {
 
         TrackerStatus read = writtenAndRead(text, problems);
 
-        assertThat(problems).allMatch(each -> read.problemOf(each.key(), each.name()).isPresent());
+        assertThat(problems)
+                .allMatch(each -> read.problemOf(each.key(), each.name()).isPresent());
     }
 
     @Test
