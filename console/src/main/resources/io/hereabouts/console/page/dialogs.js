@@ -1,6 +1,6 @@
 // Modal dialogs: questions, and forms that ask before they discard the user's input.
 
-import { button, closer, h } from './dom.js';
+import { button, closer, findAll, h } from './dom.js';
 
 /** @import { Child } from '#elements' */
 
@@ -55,6 +55,7 @@ export const mayDiscard = () => confirmed('Discard your changes?', 'They are not
 
 /**
  * Opens a dialog with a title. Returns the functions `close`, and `cancel`, which first asks if there is unsaved input.
+ * Call `setSaving` before and after a save. A request cannot be taken back, so the dialog cannot be canceled meanwhile.
  *
  * @param {string} title
  * @param {Child} content
@@ -62,7 +63,13 @@ export const mayDiscard = () => confirmed('Discard your changes?', 'They are not
  */
 export function sheet(title, content, isUnsaved = () => false) {
     const close = () => dialog.close();
-    const cancel = async () => (!isUnsaved() || (await mayDiscard())) && close();
+    let isSaving = false;
+    const cancel = async () => !isSaving && (!isUnsaved() || (await mayDiscard())) && close();
+    /** @param {boolean} value */
+    const setSaving = (value) => {
+        isSaving = value;
+        for (const each of findAll(dialog, 'button:not(.primary)')) each.toggleAttribute('disabled', value);
+    };
     /** @param {Event} event */
     const intercept = (event) => {
         event.preventDefault();
@@ -81,5 +88,5 @@ export function sheet(title, content, isUnsaved = () => false) {
     dialog.oncancel = intercept;
     addEventListener('beforeunload', warn);
     show(dialog).then(() => removeEventListener('beforeunload', warn));
-    return { close, cancel };
+    return { close, cancel, setSaving };
 }

@@ -1,9 +1,10 @@
 // The page's copy of the stored rules, and the requests that read and change them.
 
-import { documentOf, get, post, request, settled, statusOf } from './api.js';
+import { get, post, request, settled, statusOf } from './api.js';
 import { bodyOf, PRESETS } from './bodies.js';
 import { areStored, conflictIn, patchOf, rulesOf } from './ruleset.js';
 import { rulesLoaded, rulesSaved } from './signals.js';
+import { parseForeign } from './values.js';
 
 /** @import { RulesStatus } from '#api' */
 /** @import { Change, Keys, Rule } from './ruleset.js' */
@@ -48,7 +49,9 @@ export const ifMatch = (version) => ({ 'If-Match': `"${version}"` });
 
 async function readRules() {
     const response = await request('GET', 'rules', undefined, null, { Accept: 'application/json' });
-    const read = { version: versionOf(response), rules: rulesOf(/** @type {Keys} */ (await documentOf(response))) };
+    // A form sends a large integer back as the same number, such as the id of a chat in the body of a webhook.
+    const keys = /** @type {Keys} */ (parseForeign(await response.text(), Reflect.get(JSON, 'rawJSON')));
+    const read = { version: versionOf(response), rules: rulesOf(keys) };
     Object.assign(book, read);
     return read;
 }

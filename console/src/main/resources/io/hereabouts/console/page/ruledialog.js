@@ -133,13 +133,14 @@ export function editRule(
      */
     function setSaving(value) {
         isSaving = value;
+        dialog.setSaving(value);
         submit.textContent = value ? 'Saving…' : 'Save';
         for (const part of parts) part.element.inert = value;
     }
 
     async function save() {
         if (isSaving) return;
-        if (stored && !isUnsaved()) return close();
+        if (stored && !isUnsaved()) return dialog.close();
         for (const part of parts) {
             const field = part.missing();
             if (!field) continue;
@@ -152,7 +153,7 @@ export function editRule(
         fill(failure);
         try {
             await saveRules(all, `Saved ${all[0].name}${all.length > 1 ? ' and its webhook' : ''}.`);
-            close();
+            dialog.close();
         } catch (error) {
             setSaving(false);
             control.focus();
@@ -174,7 +175,7 @@ export function editRule(
             'div.actions',
             failure,
             submit,
-            button('button', 'Cancel', () => cancel()),
+            button('button', 'Cancel', () => dialog.cancel()),
         ),
     );
     element.noValidate = true;
@@ -182,7 +183,7 @@ export function editRule(
         event.preventDefault();
         save();
     };
-    const { close, cancel } = sheet(title ?? (stored ? `Edit ${stored.name}` : form.title), element, isUnsaved);
+    const dialog = sheet(title ?? (stored ? `Edit ${stored.name}` : form.title), element, isUnsaved);
     changed();
     const first = !stored && !main.missing() && sending ? sending : main;
     // On a touch screen, no field is focused, because the keyboard would cover the form.

@@ -106,8 +106,13 @@ export async function editText(name) {
         request('PUT', `rules${query}`, new Blob([area.value], { type: 'application/yaml' }), null, ifMatch(base));
 
     async function save() {
-        if (loaded.version !== base || isUnsaved()) await announce(`Saved version ${versionOf(await put(''))}.`);
-        close();
+        setSaving(true);
+        try {
+            if (loaded.version !== base || isUnsaved()) await announce(`Saved version ${versionOf(await put(''))}.`);
+            close();
+        } finally {
+            setSaving(false);
+        }
     }
 
     async function check() {
@@ -193,7 +198,8 @@ export async function editText(name) {
         button('button', isEditable() ? 'Cancel' : 'Close', () => cancel()),
         outcome,
     );
-    const { close, cancel } = sheet('Rules as text', h('div.stack.document', choice, element, actions), isUnsaved);
+    const content = h('div.stack.document', choice, element, actions);
+    const { close, cancel, setSaving } = sheet('Rules as text', content, isUnsaved);
     area.readOnly = !isEditable();
     area.oninput = () => {
         mark([]);

@@ -12,22 +12,20 @@ export const isPlainObject = (value) => value != null && Object.getPrototypeOf(v
 
 /**
  * Parses untrusted JSON. Its objects get a special prototype, so that `h` never uses them as element properties. An
- * integer beyond 2^53 becomes a string, so that it is not rounded.
+ * integer beyond 2^53 is not rounded, except in older browsers, which do not provide its digits.
  *
  * @param {string} text
+ * @param {(digits: string) => unknown} [large] converts such an integer; by default, it becomes a string
  * @returns {unknown}
  */
-export const parseForeign = (text) => JSON.parse(text, revive);
-
-/**
- * @param {string} _
- * @param {unknown} value
- * @param {{source?: string}} [context] the value's text in the JSON, which older browsers do not provide
- */
-function revive(_, value, { source = '' } = {}) {
-    if (isPlainObject(value)) return Object.setPrototypeOf(value, FOREIGN);
-    const isRounded = Number.isInteger(value) && !Number.isSafeInteger(value) && /^-?\d+$/.test(source);
-    return isRounded ? source : value;
+export function parseForeign(text, large = String) {
+    /** @type {(key: string, value: unknown, context?: {source?: string}) => unknown} */
+    const revive = (_, value, { source = '' } = {}) => {
+        if (isPlainObject(value)) return Object.setPrototypeOf(value, FOREIGN);
+        const isRounded = Number.isInteger(value) && !Number.isSafeInteger(value) && /^-?\d+$/.test(source);
+        return isRounded ? large(source) : value;
+    };
+    return JSON.parse(text, revive);
 }
 
 /**

@@ -1,5 +1,6 @@
 package io.hereabouts.system;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -394,6 +395,12 @@ class ConsolePageIT {
         browser.press("#rules-list", "Delete");
         browser.press("dialog.question", "Delete");
         browser.sees("#rules-list", "No rules yet");
+
+        other.expect(200, "PUT", "rules/webhooks/chat", "{'events':'#','url-file':'a','body':{'id':9007199254740993}}");
+        browser.press("#rules-list", "Edit");
+        browser.type("dialog.sheet [name=events]", "+/raised", Keys.ENTER);
+        browser.sees("#rules-list", "+/raised");
+        assertThat(other.send("GET", "rules", "").body()).asString(UTF_8).contains("{id: 9007199254740993}");
         assertThat(browser.errors()).hasSize(2).allMatch(error -> error.contains("api/rules"));
     }
 
