@@ -45,6 +45,17 @@ public final class RulesCommand {
 
     private static final String PATH = "/api/rules";
 
+    /** A subcommand that reads a file of rules. */
+    private abstract static class OnFile implements Callable<Integer> {
+
+        @Parameters(paramLabel = "FILE", description = "the rules in YAML or JSON; - reads standard input")
+        Path file = Path.of("-");
+
+        InputException invalid(RulesCopy copy, Exception problems) {
+            return new InputException(file + ": " + copy.withLinesOfFile(String.valueOf(problems.getMessage())));
+        }
+    }
+
     @Command(
             name = "get",
             description = {
@@ -96,10 +107,7 @@ public final class RulesCommand {
                         + " your world model, use 'rules apply --dry-run'."
             },
             footer = "hereabouts rules check rules.yaml")
-    static final class Validate implements Callable<Integer> {
-
-        @Parameters(paramLabel = "FILE", description = "the rules in YAML or JSON; - reads standard input")
-        private Path file = Path.of("-");
+    static final class Validate extends OnFile {
 
         @Mixin
         private SettingsOptions options;
@@ -113,7 +121,7 @@ public final class RulesCommand {
             try {
                 RuleSet.parse(copy.text(), Settings.descriptorLimits(options.load()));
             } catch (InvalidDocumentException e) {
-                throw new InputException(file + ": " + copy.withLinesOfFile(String.valueOf(e.getMessage())));
+                throw invalid(copy, e);
             }
             spec.commandLine().getOut().println("the rules are valid");
             return 0;
@@ -130,10 +138,7 @@ public final class RulesCommand {
                         + " writes the new version into the first line of that file."
             },
             footer = "hereabouts rules apply rules.yaml")
-    static final class Apply implements Callable<Integer> {
-
-        @Parameters(paramLabel = "FILE", description = "the rules in YAML or JSON; - reads standard input")
-        private Path file = Path.of("-");
+    static final class Apply extends OnFile {
 
         @Option(names = "--force", description = "replace the rules even if they have changed since 'rules get'")
         private boolean force;
@@ -177,14 +182,13 @@ public final class RulesCommand {
             try {
                 return console.answer(response);
             } catch (InputException | FailedException e) {
-                String error = String.valueOf(e.getMessage());
                 if (response.statusCode() == 412) {
                     throw new FailedException(
-                            file + " is based on version " + copy.base().getAsLong() + ", but " + error
+                            file + " is based on version " + copy.base().getAsLong() + ", but " + e.getMessage()
                                     + "; repeat your change on the output of 'hereabouts rules get', or add --force");
                 }
                 if (response.statusCode() == 400 || response.statusCode() == 422) {
-                    throw new InputException(file + ": " + copy.withLinesOfFile(error));
+                    throw invalid(copy, e);
                 }
                 throw e;
             }
