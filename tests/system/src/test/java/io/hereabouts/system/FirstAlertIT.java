@@ -48,7 +48,7 @@ class FirstAlertIT {
             saveAnAlert(browser, receiver.url("/arrivals"));
             publish(up, 8.6);
 
-            assertThat(awaitEvent(receiver, "enter").body()).contains("gps/van7", "depot/north-yard", "North Yard");
+            assertThat(awaitEvent(receiver, "enter").body()).contains("plain_text", "depot/north-yard");
             browser.sees("#inspector .event", "enter", "gps/van7");
             // On a busy machine, a poll can time out. The browser logs that, and the page polls again.
             assertThat(browser.errors())
@@ -63,7 +63,7 @@ class FirstAlertIT {
                         "3 rules in version 2",
                         "Reads the entity gps/{device}",
                         "arrives at or leaves depot/north-yard",
-                        "Posts the events depot-north-yard/#");
+                        "Posts the events depot-north-yard/# to the URL in the file");
                 publish(restarted, 8.62);
                 assertThat(awaitEvent(receiver, "exit").body()).contains("gps/van7", "depot/north-yard");
             }
@@ -91,7 +91,7 @@ class FirstAlertIT {
 
     private static void saveAnAlert(Browser browser, String url) {
         browser.press("#inspector", "Alert me");
-        browser.press("dialog.sheet", "A URL of my own");
+        browser.press("dialog.sheet", "Slack");
         browser.type("dialog.sheet [name=url]", url, Keys.ENTER);
         browser.sees("#inspector .alerts", "arrives at or leaves depot/north-yard", "Sent to the webhook");
     }
@@ -100,7 +100,7 @@ class FirstAlertIT {
         return await().atMost(TIMEOUT)
                 .until(
                         () -> receiver.posts().stream()
-                                .filter(post -> post.body().contains("\"event\":\"" + event + "\""))
+                                .filter(post -> post.body().contains("gps/van7: " + event))
                                 .toList(),
                         posts -> !posts.isEmpty())
                 .get(0);
