@@ -57,7 +57,9 @@ final class Lease {
         return Framing.encode(new EdgeLease(host, generation, ready, run, http, rulesVersion, rulesRefusal, stopped));
     }
 
-    /** Writes the lease to Kafka again as a heartbeat, unless {@link #lose}, {@link #stop} or {@link #end} was called. */
+    /**
+     * Writes the lease to Kafka again as a heartbeat, unless {@link #lose}, {@link #stop} or {@link #end} was called.
+     */
     public void renew() {
         if (lost || ended) {
             return;

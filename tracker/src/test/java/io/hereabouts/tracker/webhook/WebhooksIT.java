@@ -233,8 +233,8 @@ class WebhooksIT {
                 .map(line -> line.replaceFirst(" \\(event .*", ""))
                 .containsExactlyInAnyOrder(
                         "Webhook dispatch cannot send, so its events wait in Kafka: cannot connect: Connection refused",
-                        "Webhook dispatch has written an event to the Kafka topic dead-letters: the rule skips event a-0;"
-                                + " logged at most once a minute",
+                        "Webhook dispatch has written an event to the Kafka topic dead-letters: the rule skips event"
+                                + " a-0; logged at most once a minute",
                         "Webhook dispatch no longer fails");
     }
 

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -116,7 +117,8 @@ public final class RulesMonitor implements AutoCloseable {
                         .filter(each -> each.version() < version)
                         .toList();
             } catch (ExecutionException e) {
-                throw new KafkaException(e.getCause().getMessage(), e);
+                throw new KafkaException(
+                        Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
             } catch (TimeoutException e) {
                 answer.cancel(false);
                 if (behind.isEmpty()) {

@@ -121,8 +121,8 @@ public final class RulesStore implements AutoCloseable {
     }
 
     /**
-     * Applies the records from the newest known version on. Returns false if the record of that version is gone, because
-     * the Kafka topic was compacted or recreated. The log is then useless.
+     * Applies the records from the newest known version on. Returns false if the record of that version is gone,
+     * because the Kafka topic was compacted or recreated. The log is then useless.
      */
     private boolean readOn(RulesLog known) {
         var isKnown = known.newestRecord();
