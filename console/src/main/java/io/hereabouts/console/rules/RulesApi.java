@@ -4,7 +4,6 @@ import static io.hereabouts.edgeapi.security.Permission.ADMINISTER;
 import static io.javalin.http.HandlerType.DELETE;
 import static io.javalin.http.HandlerType.GET;
 import static io.javalin.http.HandlerType.PATCH;
-import static io.javalin.http.HandlerType.POST;
 import static io.javalin.http.HandlerType.PUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -120,14 +119,7 @@ public final class RulesApi implements AutoCloseable {
         routes.add(PATCH, "/api/rules", ADMINISTER, listingProblems(this::patch));
         routes.add(PUT, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(this::putOne));
         routes.add(DELETE, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(this::deleteOne));
-        SecretUrls urls = new SecretUrls(config.secrets());
-        routes.add(
-                POST,
-                "/api/rules/url-files",
-                ADMINISTER,
-                request -> Map.of(
-                        "file",
-                        urls.store(request.body(JsonNode.class).path("url").asText())));
+        new SecretUrls(config.secrets()).addTo(routes);
         new WebhookTestApi(config, store, monitor).addTo(routes);
     }
 

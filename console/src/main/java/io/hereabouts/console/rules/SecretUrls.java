@@ -1,14 +1,20 @@
 package io.hereabouts.console.rules;
 
+import static io.hereabouts.edgeapi.security.Permission.ADMINISTER;
+import static io.javalin.http.HandlerType.POST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
 import io.hereabouts.rules.webhook.WebhookUrl;
 import io.hereabouts.runtime.http.HttpStatusException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a secret URL from the console's form out of the rules, by writing it to a new file in the directory of secrets.
@@ -19,10 +25,22 @@ final class SecretUrls {
     private static final String REMEDY = "put the URL into a file in the trackers' webhooks.secrets-directory, and name"
             + " that file instead of the URL";
 
+    private record Body(@Nullable String url) {}
+
     private final Optional<Path> directory;
 
     SecretUrls(Optional<Path> directory) {
         this.directory = directory;
+    }
+
+    void addTo(Routes routes) {
+        routes.add(
+                POST,
+                "/api/rules/url-files",
+                ADMINISTER,
+                request -> Map.of(
+                        "file",
+                        store(Request.required("url", request.body(Body.class).url()))));
     }
 
     /**
