@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Resolved;
@@ -20,6 +21,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -162,6 +169,27 @@ class ChangingWorldIT extends ResolverFixture {
         await().atMost(LONG).untilAsserted(() -> assertThat(edge.statuses.get(ZONE_55.id()))
                 .satisfies(status -> assertThat(status.getMissing()).isEmpty())
                 .satisfies(status -> assertThat(status.getEntityCount()).isPositive()));
+    }
+
+    @Test
+    void shouldRepeatAStatusThatKafkaHasRejected() throws Exception {
+        Admin admin = open(Admin.create(kafka.base("test")));
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, topics.deliveries(EdgeId.of("narrow")));
+        String limit = TopicConfig.MAX_MESSAGE_BYTES_CONFIG;
+        // A reply fits into this limit, but a status does not.
+        admin.createTopics(List.of(new NewTopic(topic.name(), 1, (short) 1).configs(Map.of(limit, "125"))))
+                .all()
+                .get();
+        TestEdge narrow = open(new TestEdge(kafka, topics, "narrow"));
+        launch();
+        narrow.answer(narrow.join(ZONE_55, "air/#"));
+
+        world.apply(ChangeSet.delete(List.of(EntityId.of("zone/55"))));
+        await().atMost(LONG).until(() -> count("hereabouts.resolver.dropped", "reason", "reply_failed") > 0);
+        var lift = new AlterConfigOp(new ConfigEntry(limit, null), AlterConfigOp.OpType.DELETE);
+        admin.incrementalAlterConfigs(Map.of(topic, List.of(lift))).all().get();
+
+        await().atMost(LONG).until(() -> narrow.statuses.containsKey(ZONE_55.id()));
     }
 
     @Test

@@ -150,6 +150,13 @@ final class DecisionBuilder {
         }
     }
 
+    /** Adds a status update for one edge, if that edge has an interest in the neighborhood. */
+    void notifyEdge(Neighborhood n, EdgeId edge) {
+        if (n.interests.keySet().stream().map(Interest::edge).anyMatch(edge::equals)) {
+            statuses.add(status(n, Set.of(edge)));
+        }
+    }
+
     private static StatusUpdate status(Neighborhood n, Set<EdgeId> edges) {
         return new StatusUpdate(n.id, edges, n.worldVersion, n.total, n.unknown, n.failure, n.warning, n.area);
     }

@@ -354,6 +354,19 @@ final class FilterRegistry {
     }
 
     /**
+     * Handles a status update that could not be sent. The edge gets the current status, because the lost one could
+     * overwrite a newer one.
+     */
+    Decision unsent(StatusUpdate.Recipient recipient) {
+        DecisionBuilder builder = builder();
+        Neighborhood n = neighborhoods.get(recipient.neighborhood());
+        if (n != null) {
+            builder.notifyEdge(n, recipient.edge());
+        }
+        return builder.decision();
+    }
+
+    /**
      * Handles an interest record or its tombstone that was read from {@code filters}. If a zombie wrote the record, the
      * correct state is written again, because log compaction keeps only the last record of a key.
      */

@@ -1,6 +1,8 @@
 package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.resolver.filters.StatusUpdate.Recipient;
 import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.resolver.ownership.OffsetTracker;
 import io.hereabouts.runtime.kafka.DeadLetters;
@@ -69,15 +71,16 @@ public final class FilterWriter implements AutoCloseable {
      *
      * @param tracker notified of each record of {@code interests} that is finished
      * @param failed called if a write fails; the decision's records of {@code interests} then stay unfinished
+     * @param unsent receives each recipient to which a status update could not be sent; must not block
      */
-    void perform(Decision decision, OffsetTracker tracker, Consumer<Exception> failed) {
+    void perform(Decision decision, OffsetTracker tracker, Consumer<Exception> failed, Consumer<Recipient> unsent) {
         InOrder.Turn turn = answers.next();
         try {
             sendAll(
                     decision.writes().size(),
                     index -> FilterRecords.toRecord(
                             topics.filters(), decision.writes().get(index)),
-                    offsets -> turn.run(() -> complete(decision, offsets, tracker)),
+                    offsets -> turn.run(() -> complete(decision, offsets, tracker, unsent)),
                     failure -> {
                         turn.skip();
                         failed.accept(failure);
@@ -148,6 +151,11 @@ public final class FilterWriter implements AutoCloseable {
         send(DeadLetters.record(topics.deadLetters(), record, reason, detail), offset -> done.run(), failed);
     }
 
+    /** Returns whether replies and status updates arrive faster than Kafka takes them. */
+    boolean hasBacklog() {
+        return replies.hasBacklog();
+    }
+
     /** Waits until every record sent so far is acknowledged or has failed. Does not wait for replies to edges. */
     public void flush() {
         producer.flush();
@@ -188,7 +196,7 @@ public final class FilterWriter implements AutoCloseable {
         batch.withdrawals().forEach(tracker::finished);
     }
 
-    private void complete(Decision decision, long[] offsets, OffsetTracker tracker) {
+    private void complete(Decision decision, long[] offsets, OffsetTracker tracker, Consumer<Recipient> unsent) {
         for (Reply reply : decision.replies()) {
             reply(reply.request(), resolved(decision, reply, offsets), tracker);
         }
@@ -202,7 +210,9 @@ public final class FilterWriter implements AutoCloseable {
                     status.failure(),
                     status.warning(),
                     status.area());
-            status.edges().forEach(edge -> replies.sendStatus(edge, record));
+            for (EdgeId edge : status.edges()) {
+                replies.sendStatus(edge, record, () -> unsent.accept(new Recipient(status.neighborhood(), edge)));
+            }
         }
     }
 

@@ -14,8 +14,10 @@ import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.world.MissingEntities;
 import io.hereabouts.world.WorldChange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -48,13 +50,18 @@ public final class InterestProcessor implements FilterListener {
      */
     private static final long BARRIER_WAIT_MILLIS = 100;
 
+    /** The pause between two attempts to send the status updates that have failed. */
+    private static final long RESEND_MILLIS = 1_000;
+
     private final FilterRegistry registry;
     private final RestoredInterests restored;
     private final OwnershipEpoch epoch;
     private final FilterWriter writer;
     private final ResolutionExecutor resolutions;
     private final FilterMetrics metrics;
+    private final Set<StatusUpdate.Recipient> unsent = ConcurrentHashMap.newKeySet();
     private volatile boolean checked;
+    private long resentAt = now() - RESEND_MILLIS;
 
     InterestProcessor(
             FilterRegistry registry,
@@ -190,13 +197,27 @@ public final class InterestProcessor implements FilterListener {
     }
 
     /**
-     * Deletes slices whose linger time has elapsed, retries failed resolutions, follows moving entities, and updates
-     * the gauges. Must be called several times a second.
+     * Deletes slices whose linger time has elapsed, retries failed resolutions and status updates, follows moving
+     * entities, and updates the gauges. Must be called several times a second, by the consumer's thread.
      */
     public void tick() {
         decide(() -> registry.runTimers(now()));
-        decide(() -> registry.followPositions(resolutions.positions()::ifLoaded, now()));
+        // During a backlog, intermediate positions are skipped instead of queued.
+        if (!writer.hasBacklog()) {
+            decide(() -> registry.followPositions(resolutions.positions()::ifLoaded, now()));
+            resendStatuses();
+        }
         metrics.neighborhoods(neighborhoods(), waitingRefreshes());
+    }
+
+    private void resendStatuses() {
+        if (!unsent.isEmpty() && now() - resentAt >= RESEND_MILLIS) {
+            resentAt = now();
+            for (StatusUpdate.Recipient recipient : List.copyOf(unsent)) {
+                unsent.remove(recipient);
+                decide(() -> registry.unsent(recipient));
+            }
+        }
     }
 
     /** Ends the epoch. No decision is made after this method returns, but earlier decisions are still carried out. */
@@ -284,7 +305,7 @@ public final class InterestProcessor implements FilterListener {
         if (decision.isEmpty()) {
             return;
         }
-        writer.perform(decision, epoch.offsets(), epoch::fail);
+        writer.perform(decision, epoch.offsets(), epoch::fail, unsent::add);
         for (Decision.Resolve resolve : decision.resolutions()) {
             try {
                 resolutions.execute(user, () -> resolve(resolve));

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +27,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +36,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A send to a Kafka topic that does not exist blocks the caller, and the topic of a removed edge no longer exists.
  * This class therefore has its own thread and producer, and sends only to topics that existed within the last 5
- * seconds. A reply that cannot be sent is counted and dropped, because a live edge retries its request.
+ * seconds. A reply that cannot be sent is counted and dropped, because a live edge retries its request. No edge asks
+ * for a status, so its sender is told of a failure.
  *
- * <p>{@link #send} is thread-safe and does not block.
+ * <p>Thread-safe. No method but {@link #close} blocks.
  */
 final class ReplyWriter implements AutoCloseable {
 
@@ -43,6 +47,7 @@ final class ReplyWriter implements AutoCloseable {
     private static final long EXISTS_TTL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long MISSING_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int DESCRIBE_TIMEOUT_MS = 2_000;
+    private static final int MAX_BACKLOG = 20_000;
 
     private final TopicCatalogue topics;
     private final FilterMetrics metrics;
@@ -50,6 +55,7 @@ final class ReplyWriter implements AutoCloseable {
     private final KafkaProducer<byte[], byte[]> producer;
     private final BlockingQueue<QueuedReply> queue = new LinkedBlockingQueue<>();
     private final Map<EdgeId, TopicCheck> topicChecks = new HashMap<>();
+    private final Set<EdgeId> failing = ConcurrentHashMap.newKeySet();
     private final Thread thread = new Thread(this::run, "hereabouts-resolver-replies");
 
     private ReplyWriter(KafkaConnection kafka, TopicCatalogue topics, FilterMetrics metrics) {
@@ -80,12 +86,22 @@ final class ReplyWriter implements AutoCloseable {
     void send(EdgeId edge, Resolved resolved, Runnable finished) {
         byte[] key =
                 ByteBuffer.allocate(Long.BYTES).putLong(resolved.getRequestId()).array();
-        queue.add(new QueuedReply(edge, key, resolved, finished));
+        queue.add(new QueuedReply(edge, key, resolved, finished, finished));
     }
 
-    /** Queues a status update for an edge. The update is sent after all replies that were queued before. */
-    void sendStatus(EdgeId edge, NeighborhoodStatus status) {
-        queue.add(new QueuedReply(edge, status.getNeighborhood().getBytes(StandardCharsets.UTF_8), status, () -> {}));
+    /**
+     * Queues a status update for an edge. The update is sent after all replies that were queued before.
+     *
+     * @param failed called if the update may not have reached Kafka, unless the edge's Kafka topic does not exist
+     */
+    void sendStatus(EdgeId edge, NeighborhoodStatus status, Runnable failed) {
+        byte[] key = status.getNeighborhood().getBytes(StandardCharsets.UTF_8);
+        queue.add(new QueuedReply(edge, key, status, () -> {}, failed));
+    }
+
+    /** Returns whether so many records are queued that the caller should postpone what it can. */
+    boolean hasBacklog() {
+        return queue.size() > MAX_BACKLOG;
     }
 
     private void run() {
@@ -97,7 +113,7 @@ final class ReplyWriter implements AutoCloseable {
                 } catch (RuntimeException | Error e) {
                     // Keep the thread alive after a bug, or later replies would never be sent.
                     LOG.error("Failed to send a reply to edge {}", reply.edge, e);
-                    drop(reply, "reply_failed");
+                    drop(reply, "reply_failed", reply.failed);
                 }
             }
         } catch (InterruptedException e) {
@@ -106,61 +122,69 @@ final class ReplyWriter implements AutoCloseable {
     }
 
     private void deliver(QueuedReply reply) throws InterruptedException {
-        if (!topicExists(reply.edge)) {
-            drop(reply, "edge_gone");
+        Exception problem = topicProblem(reply.edge);
+        if (problem instanceof UnknownTopicOrPartitionException) {
+            drop(reply, "edge_gone", reply.finished);
+            return;
+        }
+        if (problem != null) {
+            ended(reply, problem);
             return;
         }
         try {
             var unused = producer.send(
                     new ProducerRecord<>(topics.deliveries(reply.edge), 0, reply.key, Framing.encode(reply.record)),
-                    (ack, failure) -> {
-                        if (failure == null) {
-                            reply.finished.run();
-                        } else {
-                            LOG.warn("Failed to send a reply to edge {}: {}", reply.edge, failure.toString());
-                            drop(reply, "reply_failed");
-                        }
-                    });
+                    (ack, failure) -> ended(reply, failure));
         } catch (KafkaException e) {
-            LOG.warn("Failed to send a reply to edge {}: {}", reply.edge, e.toString());
             topicChecks.remove(reply.edge);
-            drop(reply, "reply_failed");
+            ended(reply, e);
         }
     }
 
-    private void drop(QueuedReply reply, String reason) {
+    private void ended(QueuedReply reply, @Nullable Exception failure) {
+        if (failure == null) {
+            if (failing.remove(reply.edge)) {
+                LOG.info("Replies reach edge {} again", reply.edge);
+            }
+            reply.finished.run();
+        } else {
+            if (failing.add(reply.edge)) {
+                LOG.warn("Failed to send a reply to edge {}: {}", reply.edge, failure.toString());
+            }
+            drop(reply, "reply_failed", reply.failed);
+        }
+    }
+
+    private void drop(QueuedReply reply, String reason, Runnable then) {
         metrics.dropped(reason);
         try {
-            reply.finished.run();
+            then.run();
         } catch (RuntimeException | Error e) {
             LOG.error("Failed to finish the request of edge {}", reply.edge, e);
         }
     }
 
-    private boolean topicExists(EdgeId edge) throws InterruptedException {
-        long now = System.nanoTime();
+    /** Returns why the edge's Kafka topic could not be described; null if it exists. */
+    private @Nullable Exception topicProblem(EdgeId edge) throws InterruptedException {
         TopicCheck last = topicChecks.get(edge);
-        if (last == null || now - last.at > (last.topicExists ? EXISTS_TTL_NANOS : MISSING_TTL_NANOS)) {
-            last = new TopicCheck(describe(topics.deliveries(edge)), now);
+        if (last == null
+                || System.nanoTime() - last.at > (last.problem == null ? EXISTS_TTL_NANOS : MISSING_TTL_NANOS)) {
+            last = new TopicCheck(describe(topics.deliveries(edge)), System.nanoTime());
             topicChecks.put(edge, last);
         }
-        return last.topicExists;
+        return last.problem;
     }
 
-    private boolean describe(String topic) throws InterruptedException {
+    private @Nullable Exception describe(String topic) throws InterruptedException {
         try {
             admin.describeTopics(List.of(topic), new DescribeTopicsOptions().timeoutMs(DESCRIBE_TIMEOUT_MS))
                     .allTopicNames()
                     .get(DESCRIBE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            return true;
+            return null;
         } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                LOG.warn("Failed to describe Kafka topic {}: {}", topic, String.valueOf(e.getCause()));
-            }
-            return false;
+            return e.getCause() instanceof Exception cause ? cause : e;
         } catch (TimeoutException e) {
-            LOG.warn("Timed out describing Kafka topic {} after {} ms", topic, DESCRIBE_TIMEOUT_MS);
-            return false;
+            return new TimeoutException("Timed out describing Kafka topic " + topic);
         }
     }
 
@@ -172,7 +196,7 @@ final class ReplyWriter implements AutoCloseable {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
-    private record QueuedReply(EdgeId edge, byte[] key, SpecificRecord record, Runnable finished) {}
+    private record QueuedReply(EdgeId edge, byte[] key, SpecificRecord record, Runnable finished, Runnable failed) {}
 
-    private record TopicCheck(boolean topicExists, long at) {}
+    private record TopicCheck(@Nullable Exception problem, long at) {}
 }

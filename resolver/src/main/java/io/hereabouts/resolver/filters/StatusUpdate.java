@@ -31,6 +31,9 @@ record StatusUpdate(
         String warning,
         @Nullable ByteBuffer area) {
 
+    /** An edge, and a neighborhood whose status that edge needs. */
+    record Recipient(NeighborhoodId neighborhood, EdgeId edge) {}
+
     StatusUpdate {
         edges = Set.copyOf(edges);
         missing = List.copyOf(missing);

@@ -1,5 +1,7 @@
 package io.hereabouts.resolver.filters;
 
+import io.hereabouts.resolver.ownership.InputOffset;
+import io.hereabouts.model.interest.Interest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.Category;
@@ -83,6 +85,20 @@ class FilterRegistryMovesTest {
         assertThat(status().warning()).isEqualTo(reply.warning());
         assertThat(resolutions).isEqualTo(1);
         assertThat(writes).isEmpty();
+    }
+
+    @Test
+    void shouldReplaceALostStatusWithTheCurrentOneWhileTheEdgeIsInterested() throws Exception {
+        positions.put("van/1", AT_GATE);
+        Interest interest = join("AROUND (van/1, 500)").request().interest();
+        var recipient = new StatusUpdate.Recipient(interest.neighborhood(), interest.edge());
+        positions.put("van/1", AWAY);
+        pass(1_000);
+
+        assertThat(registry.unsent(recipient).statuses()).containsExactly(status());
+
+        registry.leave(interest, new InputOffset(0, 9), now);
+        assertThat(registry.unsent(recipient).statuses()).isEmpty();
     }
 
     @Test
