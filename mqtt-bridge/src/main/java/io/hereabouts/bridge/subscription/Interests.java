@@ -303,7 +303,9 @@ public final class Interests {
 
     /**
      * Processes a resolver's answer to a request. After a success, the interest becomes active in that generation when
-     * routers have applied all the positions. After a refusal, the waiters are notified.
+     * routers have applied all the positions. After a refusal, the waiters are notified. The refusal Server
+     * unavailable does not {@linkplain #isSettled settle} the interest, because a restored session that went on without
+     * its area would lose messages.
      *
      * @param offsets for each partition of {@code filters}, the offset that a router must apply
      */
@@ -313,13 +315,17 @@ public final class Interests {
         if (state == null || !generations.contains(generation)) {
             return;
         }
-        state.refused = reasonCode != ReasonCode.SUCCESS;
+        boolean isTemporary = reasonCode == ReasonCode.SERVER_UNAVAILABLE;
+        state.refused = reasonCode != ReasonCode.SUCCESS && !isTemporary;
         if (state.refused) {
-            leaveWindow(state);
             notifyWatchers(state);
+        }
+        if (reasonCode != ReasonCode.SUCCESS) {
+            leaveWindow(state);
             List<Waiter> waiters = List.copyOf(state.waiters);
             state.waiters.clear();
-            waiters.forEach(w -> w.refused(reasonCode, reason));
+            // A SUBACK cannot have the reason code Server unavailable.
+            waiters.forEach(w -> w.refused(isTemporary ? ReasonCode.QUOTA_EXCEEDED : reasonCode, reason));
             return;
         }
         List<Position> positions = offsets.entrySet().stream()

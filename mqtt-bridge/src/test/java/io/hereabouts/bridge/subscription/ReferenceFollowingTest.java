@@ -100,6 +100,25 @@ class ReferenceFollowingTest {
     }
 
     @Test
+    void shouldLetARestoredSessionWaitForItsAreaWhileTheResolverIsLoadingPositions() {
+        Constraint around = Constraint.of(NAME, Region.EARTH.id(), "", GeofenceCodec.read("AROUND (bus/7, 5)"), null, null);
+        List<String> woken = new ArrayList<>();
+        sessions.add("restored", null, null);
+        subscriptions.restore(subscription("restored").with(around), 0);
+        assertThat(subscriptions.areAreasKnownOrWatch("restored", woken::add)).isFalse();
+        begin(subscription("new").with(around), Grants.ALL);
+
+        interests.resolved(2, 1, ReasonCode.SERVER_UNAVAILABLE, "not read yet", Map.of());
+
+        assertThat(refusals).containsExactly("QUOTA_EXCEEDED: not read yet");
+        assertThat(subscriptions.areAreasKnownOrWatch("restored", woken::add)).isFalse();
+        assertThat(woken).isEmpty();
+
+        interests.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
+        assertThat(woken).containsExactly("restored");
+    }
+
+    @Test
     void shouldRestoreTheSubscriptionsThatFollowAnEntityAsTheyWereStored() throws Exception {
         String moving = "{\"stages\":[{\"references\":[\"bus/7\"],\"moving\":true}],\"select\":[0]}";
         var around = GeofenceCodec.read("AROUND (bus (7, a), 0.5)");
@@ -129,7 +148,7 @@ class ReferenceFollowingTest {
 
             @Override
             public void refused(ReasonCode reasonCode, String reason) {
-                refusals.add(reason);
+                refusals.add(reasonCode + ": " + reason);
             }
         });
     }

@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * The reason why the resolver refuses an edge's request for an interest.
  *
- * @param reasonCode the MQTT reason code: Implementation specific error if the request is invalid, or Quota exceeded if
- *     it may succeed later or with a smaller neighborhood
+ * @param reasonCode the MQTT reason code: Implementation specific error if the request is invalid, Quota exceeded if it
+ *     may succeed later or with a smaller neighborhood, or Server unavailable if restored sessions should wait for it
  * @param reason a text for the MQTT Reason String that says what is wrong and where
  */
 record Refusal(ReasonCode reasonCode, String reason) {

@@ -131,10 +131,12 @@ public final class ResolutionExecutor implements AutoCloseable {
             refuse("invalid", begin, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e, refused);
             return;
         } catch (UnresolvableException e) {
-            ReasonCode code = e.reason() == UnresolvableException.Reason.UNKNOWN_REFERENCE
-                            || e.reason() == UnresolvableException.Reason.NO_GEOMETRY
-                    ? ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR
-                    : ReasonCode.QUOTA_EXCEEDED;
+            ReasonCode code =
+                    switch (e.reason()) {
+                        case UNKNOWN_REFERENCE, NO_GEOMETRY -> ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+                        case TOO_MANY_ENTITIES, TOO_SLOW, TOO_COMPLEX -> ReasonCode.QUOTA_EXCEEDED;
+                        case UNAVAILABLE -> ReasonCode.SERVER_UNAVAILABLE;
+                    };
             refuse(e.reason().name().toLowerCase(Locale.ROOT), begin, code, e, refused);
             return;
         } catch (TooLargeException e) {
@@ -142,7 +144,9 @@ public final class ResolutionExecutor implements AutoCloseable {
             return;
         } catch (WorldUnavailableException e) {
             LOG.debug("The world model is unavailable: {}", e.getMessage());
-            refuse("unavailable", begin, ReasonCode.QUOTA_EXCEEDED, e, refused);
+            // An edge of release 2.0 would put Server unavailable into a SUBACK, but it never follows a position.
+            ReasonCode code = followsPosition(descriptor) ? ReasonCode.SERVER_UNAVAILABLE : ReasonCode.QUOTA_EXCEEDED;
+            refuse("unavailable", begin, code, e, refused);
             return;
         } catch (VirtualMachineError e) {
             LOG.error("Out of memory while resolving {}", descriptor, e);
@@ -157,6 +161,11 @@ public final class ResolutionExecutor implements AutoCloseable {
         }
         metrics.resolution("resolved", Duration.ofNanos(System.nanoTime() - begin));
         resolved.accept(filter);
+    }
+
+    private static boolean followsPosition(String descriptor) {
+        return MovingReferences.isMarked(descriptor)
+                || Geofence.Resolved.ofCanonical(descriptor).orElse(null) instanceof Geofence.AroundEntity;
     }
 
     private void refuse(String outcome, long begin, ReasonCode code, Throwable cause, Consumer<Refusal> refused) {
