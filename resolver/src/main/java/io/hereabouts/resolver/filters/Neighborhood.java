@@ -80,9 +80,6 @@ final class Neighborhood {
     /** The {@linkplain SpatialFilter#positions positions} of moving entities from which the slices were resolved. */
     Map<EntityId, Optional<Location>> positions = Map.of();
 
-    /** The time for which {@link PositionChecks} has last scheduled a comparison of the positions. */
-    long checkAt = Long.MAX_VALUE;
-
     /** The time when the running resolution left the refresh queue; empty if a request has started it. */
     OptionalLong refreshedAt = OptionalLong.empty();
 

@@ -18,22 +18,16 @@ import java.util.function.Function;
  * that has become too old are all the same case.
  *
  * <p>The circle of a geofence around an entity is replaced at once, which needs neither a thread nor the world model. A
- * neighborhood is queued to be resolved again, like after a change of the world model, but at most once a second. Times
- * are milliseconds of any monotonic clock. Not thread-safe.
+ * neighborhood is queued to be resolved again, like after a change of the world model. That happens at most once a
+ * second for each entity, because a tracker writes a position no more often. A second limit here would add its delay to
+ * the tracker's, and exceed the two seconds within which a position counts.
+ *
+ * <p>Times are milliseconds of any monotonic clock. Not thread-safe.
  */
 final class PositionChecks {
 
-    /** The pause between two comparisons, while the positions are unchanged. */
+    /** The shortest pause between two comparisons. */
     static final long CHECK_MILLIS = 250;
-
-    /** The period with which a neighborhood is resolved again while its references keep moving. */
-    static final long REFRESH_MILLIS = 1_000;
-
-    /**
-     * How late a resolution may begin without postponing the next one. Otherwise the delays of the caller's timer would
-     * add up, and the resolutions would fall further and further behind positions that arrive once a second.
-     */
-    private static final long TOLERANCE_MILLIS = 200;
 
     /** A slow resolution is followed by a pause this many times as long, which leaves its thread to the others. */
     private static final int PAUSE_PER_RESOLUTION_TIME = 4;
@@ -57,13 +51,10 @@ final class PositionChecks {
     void resolved(Neighborhood n, SpatialFilter filter, long now) {
         if (filter.positions().isEmpty()) {
             checks.remove(n.id);
-        } else if (around(n).isPresent()) {
-            schedule(n, now + CHECK_MILLIS);
         } else {
-            long begun = n.refreshedAt.orElse(now);
-            long period = Math.max(REFRESH_MILLIS, filter.bytes() / BYTES_PER_MILLI);
-            long byPeriod = Math.max(Math.min(n.checkAt, begun), begun - TOLERANCE_MILLIS) + period;
-            schedule(n, Math.max(byPeriod, now + PAUSE_PER_RESOLUTION_TIME * (now - begun)));
+            long pause = Math.max(
+                    filter.bytes() / BYTES_PER_MILLI, PAUSE_PER_RESOLUTION_TIME * (now - n.refreshedAt.orElse(now)));
+            checks.put(n.id, now + Math.max(CHECK_MILLIS, pause));
         }
     }
 
@@ -79,7 +70,7 @@ final class PositionChecks {
                 continue;
             }
             if (compared >= MAX_COMPARED) {
-                schedule(n, now);
+                checks.put(id, now);
             } else {
                 compared += n.positions.size();
                 check(n, positions, now, builder);
@@ -98,12 +89,7 @@ final class PositionChecks {
             }
             builder.install(n, SpatialFilter.around(around, positions.apply(around.entity()), n.worldVersion));
         }
-        schedule(n, now + CHECK_MILLIS);
-    }
-
-    private void schedule(Neighborhood n, long at) {
-        n.checkAt = at;
-        checks.put(n.id, at);
+        checks.put(n.id, now + CHECK_MILLIS);
     }
 
     private static Optional<Geofence.AroundEntity> around(Neighborhood n) {

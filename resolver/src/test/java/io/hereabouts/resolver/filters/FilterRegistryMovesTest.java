@@ -138,13 +138,18 @@ class FilterRegistryMovesTest {
         assertThat(world.version()).isEqualTo(2);
     }
 
+    /** A tracker needs up to 1.35 s of the two seconds within which a position counts. */
     @Test
-    void shouldResolveOnceASecondHoweverOftenTheReferenceMoves() throws Exception {
+    void shouldFollowAMoveWithinHalfASecondEvenRightAfterAResolution() throws Exception {
         join(FOLLOWING);
 
-        driveUntil(60_000);
+        for (int move = 1; move <= 4; move++) {
+            positions.put("bus/7", move % 2 == 1 ? AT_GATE : AWAY);
+            pass(400);
 
-        assertThat(resolutions).isBetween(60, 61);
+            assertThat(statuses).hasSize(move);
+            assertThat(status().entityCount()).isEqualTo(move % 2);
+        }
     }
 
     @Test
