@@ -9,10 +9,10 @@ import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides which subscriptions follow the {@link MovingReferences} of their neighborhood. A subscription changes to the
@@ -22,12 +22,21 @@ import java.util.Set;
  */
 final class ReferenceFollowing {
 
+    private static final long FIRST_PAUSE_MILLIS = 1_000;
+    private static final long LONGEST_PAUSE_MILLIS = 30_000;
+
+    /** When the subscriptions to a neighborhood are examined next, and the pause after that, in milliseconds. */
+    private static final class Backoff {
+        long dueAt;
+        long pause = FIRST_PAUSE_MILLIS;
+    }
+
     private final Interests interests;
     private final SubscriptionTable table;
     private final ClientTable sessions;
 
     /** The neighborhoods for which the resolver's latest answer or status has reported a moving reference. */
-    private final Set<NeighborhoodId> reported = new HashSet<>();
+    private final Map<NeighborhoodId, Backoff> reported = new HashMap<>();
 
     ReferenceFollowing(Interests interests, SubscriptionTable table, ClientTable sessions) {
         this.interests = interests;
@@ -38,7 +47,7 @@ final class ReferenceFollowing {
     /** Records the refusal or warning that a resolver has sent for a neighborhood, which may be empty. */
     void heard(NeighborhoodId neighborhood, String text) {
         if (MovingReferences.areReportedIn(text)) {
-            reported.add(neighborhood);
+            reported.computeIfAbsent(neighborhood, first -> new Backoff()).dueAt = Long.MIN_VALUE;
         } else {
             reported.remove(neighborhood);
         }
@@ -51,12 +60,19 @@ final class ReferenceFollowing {
 
     /**
      * Returns the active subscriptions that {@link #adjust} would change. They exist if a reference has lost its
-     * geometry since they began.
+     * geometry since they began. A neighborhood is examined after each report, and then with exponential backoff,
+     * because a resolver may keep refusing the marked descriptor, and a client may get the permission later.
      */
-    List<Subscription> outdated() {
+    List<Subscription> outdated(long now) {
         List<Subscription> found = new ArrayList<>();
-        reported.removeIf(neighborhood -> !interests.hasAnyIn(neighborhood));
-        reported.forEach(neighborhood -> table.forEachOf(neighborhood, found::add));
+        reported.keySet().removeIf(neighborhood -> !interests.hasAnyIn(neighborhood));
+        reported.forEach((neighborhood, backoff) -> {
+            if (backoff.dueAt <= now) {
+                backoff.dueAt = now + backoff.pause;
+                backoff.pause = Math.min(2 * backoff.pause, LONGEST_PAUSE_MILLIS);
+                table.forEachOf(neighborhood, found::add);
+            }
+        });
         found.removeIf(each -> !shouldFollow(each));
         return found;
     }
@@ -65,7 +81,7 @@ final class ReferenceFollowing {
         Constraint constraint = subscription.constraint();
         return !constraint.descriptor().isEmpty()
                 && !constraint.followsReferences()
-                && reported.contains(constraint.described())
+                && reported.containsKey(constraint.described())
                 && obstacle(subscription).isEmpty();
     }
 

@@ -192,7 +192,7 @@ public final class SubscriptionService {
     }
 
     private void followReferences() {
-        for (Subscription served : activations.following().outdated()) {
+        for (Subscription served : activations.following().outdated(loop.now())) {
             if (startingToFollow.add(served.key())) {
                 EdgeLoop.watch(replace(served, served.constraint().followingReferences())
                         .thenRun(() -> startingToFollow.remove(served.key())));

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
@@ -92,11 +93,26 @@ class ReferenceFollowingTest {
         sessions.grant("c", new Dispatcher());
         subscriptions.restore(subscription("guest"), 0);
         subscriptions.restore(subscription("c"), 0);
-        assertThat(activations.following().outdated()).isEmpty();
+        assertThat(activations.following().outdated(0)).isEmpty();
 
         activations.following().heard(UNMARKED, REPORT);
 
-        assertThat(activations.following().outdated()).containsExactly(subscription("c"));
+        assertThat(activations.following().outdated(0)).containsExactly(subscription("c"));
+    }
+
+    @Test
+    void shouldBackOffWhileASubscriptionCannotBeReplaced() {
+        sessions.add("c", null, null);
+        sessions.grant("c", new Dispatcher());
+        subscriptions.restore(subscription("c"), 0);
+        ReferenceFollowing following = activations.following();
+        following.heard(UNMARKED, REPORT);
+
+        assertThat(IntStream.range(0, 100).filter(second -> !following.outdated(second * 1_000L).isEmpty()))
+                .containsExactly(0, 1, 3, 7, 15, 31, 61, 91);
+
+        following.heard(UNMARKED, REPORT);
+        assertThat(following.outdated(100_000)).hasSize(1);
     }
 
     @Test
