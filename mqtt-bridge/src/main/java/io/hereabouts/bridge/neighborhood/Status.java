@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,7 @@ import java.util.List;
  * @param worldVersion the world version in which the neighborhood was resolved
  * @param missing the references that have been deleted from the world
  * @param reason why the last attempt to resolve the neighborhood failed; empty if it succeeded
- * @param warning a text that names the categories without any entity; empty if there are none
+ * @param warning a hint, such as about a category without any entity; empty if there is none
  */
 @JsonPropertyOrder({"neighborhood", "state", "entities", "worldVersion", "missing", "reason", "warning"})
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -46,8 +47,8 @@ record Status(
         return missing.isEmpty() ? "resolved" : "incomplete";
     }
 
-    Status as(NeighborhoodId other) {
-        return new Status(other, entities, worldVersion, missing, reason, warning);
+    Status as(NeighborhoodId shownId, String shownWarning) {
+        return new Status(shownId, entities, worldVersion, missing, reason, shownWarning);
     }
 
     /** Encodes the whole status as JSON in UTF-8. */
@@ -59,11 +60,12 @@ record Status(
         }
     }
 
-    /** Encodes only {@code neighborhood} and {@code state}, as JSON in UTF-8. */
+    /** Encodes only {@code neighborhood}, {@code state} and any {@code warning}, as JSON in UTF-8. */
     byte[] stateJson() {
-        return JSON.createObjectNode()
+        ObjectNode json = JSON.createObjectNode()
                 .put("neighborhood", neighborhood.value())
-                .put("state", getState())
+                .put("state", getState());
+        return (warning.isEmpty() ? json : json.put("warning", warning))
                 .toString()
                 .getBytes(StandardCharsets.UTF_8);
     }

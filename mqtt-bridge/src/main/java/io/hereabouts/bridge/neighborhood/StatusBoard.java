@@ -3,6 +3,7 @@ package io.hereabouts.bridge.neighborhood;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
@@ -10,10 +11,12 @@ import io.hereabouts.schemas.mqtt.SystemTopics;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,7 +46,7 @@ final class StatusBoard {
      * Creates a board without statuses.
      *
      * @param mayInspect returns whether a client may see the whole status of a neighborhood; otherwise it gets only the
-     *     field {@code state}
+     *     field {@code state}, and the warning of its geofence
      */
     StatusBoard(SubscriptionTable subscriptions, BiPredicate<String, NeighborhoodId> mayInspect, Output output) {
         this.mayInspect = mayInspect;
@@ -84,17 +87,37 @@ final class StatusBoard {
                     send(subscription);
                 }
             });
+            if (before == null || !before.warning().equals(status.warning())) {
+                for (Subscription subscription : subscriptions.withArea(status.neighborhood())) {
+                    if (subscription.constraint().geofence() instanceof Geofence.AroundEntity around
+                            && around.id().equals(status.neighborhood())
+                            && sent.add(Name.of(subscription))) {
+                        send(subscription);
+                    }
+                }
+            }
         }
     }
 
-    /**
-     * Returns whether a subscriber may see the whole status of its subscription. The status of a geofence has no
-     * members to count, and every client with such a geofence may know whether its entity has a position.
-     */
+    /** Returns whether a subscriber may see the whole status of its subscription. */
     boolean mayInspect(Subscription subscription) {
+        return mayInspect.test(subscription.client(), subscription.constraint().granted());
+    }
+
+    /**
+     * Returns the warnings that a subscriber may see, or an empty string. Every client with a geofence around an entity
+     * may know that the entity has no position.
+     */
+    String warningFor(Subscription subscription) {
         Constraint constraint = subscription.constraint();
-        return (constraint.descriptor().isEmpty() && constraint.followsPosition())
-                || mayInspect.test(subscription.client(), constraint.granted());
+        return Stream.of(
+                        constraint.geofence() instanceof Geofence.AroundEntity around ? known.get(around.id()) : null,
+                        mayInspect(subscription) ? known.get(constraint.described()) : null)
+                .filter(Objects::nonNull)
+                .map(Status::warning)
+                .filter(warning -> !warning.isEmpty())
+                .distinct()
+                .collect(Collectors.joining("; "));
     }
 
     /** Returns the last known status of a neighborhood, or empty if this edge has none. */
@@ -151,7 +174,7 @@ final class StatusBoard {
         if (filtersOf(subscription.client()).anyMatch(filter -> filter.matches(topic)) && isTopicName(topic)) {
             boolean isWhole = mayInspect(subscription);
             // The client knows a neighborhood that follows moving references by the id of the descriptor that it sent.
-            Status shown = status.as(subscription.constraint().granted());
+            Status shown = status.as(subscription.constraint().granted(), warningFor(subscription));
             output.send(subscription.client(), topic, id, isWhole ? shown.json() : shown.stateJson());
         }
     }

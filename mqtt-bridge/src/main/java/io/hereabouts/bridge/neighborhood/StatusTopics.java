@@ -129,15 +129,8 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         Constraint constraint = served.constraint();
         Optional<Status> status = board.of(constraint.described())
                 .filter(known -> constraint.described().hasMembers() && board.mayInspect(served));
-        Optional<Status> ofGeofence = constraint.geofence() instanceof Geofence.AroundEntity around
-                ? board.of(around.id())
-                : Optional.empty();
         return new Summary(
-                Stream.concat(ofGeofence.stream(), status.stream())
-                        .map(Status::warning)
-                        .filter(warning -> !warning.isEmpty())
-                        .distinct()
-                        .collect(Collectors.joining("; ")),
+ board.warningFor(served),
                 status.isPresent() && constraint.neighborhood().hasMembers()
                         ? OptionalInt.of(status.get().entities())
                         : OptionalInt.empty());

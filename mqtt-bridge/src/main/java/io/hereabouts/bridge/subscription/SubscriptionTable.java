@@ -369,10 +369,15 @@ public final class SubscriptionTable {
         byClient.values().forEach(ofClient -> ofClient.values().forEach(each));
     }
 
+    /** Returns a view of the subscriptions whose geofence or moving stage has the resolver's area with this id. */
+    public Collection<Subscription> withArea(NeighborhoodId id) {
+        return ofResolvedArea.getOrDefault(id, Set.of());
+    }
+
     /** Visits every subscription to the neighborhood, shared ones included. */
     public void forEachOf(NeighborhoodId neighborhood, Consumer<Subscription> each) {
         shared.getOrDefault(neighborhood, Set.of()).forEach(each);
-        ofResolvedArea.getOrDefault(neighborhood, Set.of()).stream()
+        withArea(neighborhood).stream()
                 .filter(subscription -> subscription.neighborhood().isRegion()
                         && neighborhood.equals(subscription.constraint().described()))
                 .forEach(each);

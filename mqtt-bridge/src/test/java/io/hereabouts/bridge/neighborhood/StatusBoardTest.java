@@ -6,10 +6,13 @@ import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +24,7 @@ class StatusBoardTest {
 
     private static final NeighborhoodId N = NeighborhoodId.of("0123456789abcdef0123456789abcdef");
     private static final NeighborhoodId SAME_HANDLE = NeighborhoodId.of("0123456789abcdefffffffffffffffff");
+    private static final Geofence.AroundEntity AROUND = (Geofence.AroundEntity) GeofenceCodec.read("AROUND (bus/7, 5)");
     private static final TopicFilter ALL = TopicFilter.parse("$hereabouts/neighborhoods/#");
 
     private final SubscriptionTable table = new SubscriptionTable(new ClientLocations(Optional.empty()));
@@ -58,6 +62,44 @@ class StatusBoardTest {
         assertThat(told)
                 .extracting(line -> line.substring(line.indexOf(',')))
                 .containsExactly(",\"state\":\"resolved\"}", ",\"state\":\"incomplete\"}");
+    }
+
+    @Test
+    void shouldTellAClientThatMayNotInspectOnlyWhetherTheEntityOfItsGeofenceHasAPosition() {
+        board.resolved(new Status(AROUND.id(), 0, 7, List.of(), "", "no position"));
+        serve("restricted", "air", Constraint.of(null, Region.EARTH.id(), "", AROUND, null, null));
+        want("restricted", ALL);
+
+        board.changed(new Status(AROUND.id(), 0, 7, List.of(), "", ""));
+        board.changed(new Status(AROUND.id(), 0, 8, List.of(), "", ""));
+        board.changed(new Status(AROUND.id(), 0, 8, List.of(), "PostGIS at db:5432 is down", ""));
+
+        assertThat(told)
+                .extracting(line -> line.substring(line.indexOf(',')))
+                .containsExactly(
+                        ",\"state\":\"resolved\",\"warning\":\"no position\"}",
+                        ",\"state\":\"resolved\"}",
+                        ",\"state\":\"outdated\"}");
+    }
+
+    @Test
+    void shouldAddTheWarningOfAGeofenceToTheStatusOfANeighborhood() {
+        board.resolved(new Status(N, 3, 7, List.of(), "", "no such category"));
+        board.resolved(new Status(AROUND.id(), 0, 7, List.of(), "", ""));
+        for (String client : List.of("c", "restricted")) {
+            serve(client, "air", Constraint.of(null, N, "{}", AROUND, null, null));
+            want(client, ALL);
+        }
+        told.clear();
+
+        board.changed(new Status(AROUND.id(), 0, 7, List.of(), "", "no position"));
+
+        assertThat(told)
+                .extracting(line -> line.substring(line.indexOf(',')))
+                .containsExactlyInAnyOrder(
+                        ",\"state\":\"resolved\",\"entities\":3,\"worldVersion\":7,"
+                                + "\"warning\":\"no position; no such category\"}",
+                        ",\"state\":\"resolved\",\"warning\":\"no position\"}");
     }
 
     @Test
@@ -168,11 +210,15 @@ class StatusBoardTest {
     }
 
     private void serve(String client, String filter, String id) {
+        serve(client, filter, Constraint.of(id, N, "{}"));
+    }
+
+    private void serve(String client, String filter, Constraint constraint) {
         Subscription subscription = new Subscription(
                 client,
                 TopicFilter.parse(filter),
                 ShareName.NONE,
-                Constraint.of(id, N, "{}"),
+                constraint,
                 new Subscription.Options(1, false, false, 0, null));
         table.put(subscription);
         board.subscribed(subscription);
