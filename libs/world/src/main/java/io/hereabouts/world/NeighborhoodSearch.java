@@ -7,6 +7,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.world.UnresolvableException.Reason;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -78,7 +79,8 @@ public final class NeighborhoodSearch {
                         leaveOut(
                                 id,
                                 unknown,
-                                () -> UnresolvableException.noGeometry(index, "references", id, none.advice()));
+                                () -> UnresolvableException.noGeometry(
+                                        Reason.MOVING_REFERENCE, index, id, none.advice()));
                     } else {
                         moving.add(id);
                         position.map(Location::point).ifPresent(geometries::add);
@@ -159,8 +161,8 @@ public final class NeighborhoodSearch {
             throws UnresolvableException {
         if (!references.isEmpty() && references.stream().map(held::of).allMatch(Geometry::isEmpty)) {
             throw UnresolvableException.noGeometry(
+                    Reason.NO_GEOMETRY,
                     stage,
-                    "from",
                     Collections.min(references),
                     "; a stage follows a position only if it lists the entity in \"references\"");
         }

@@ -14,7 +14,9 @@ public final class UnresolvableException extends Exception {
     public enum Reason {
         /** A reference names an entity that is not in the world model. */
         UNKNOWN_REFERENCE,
-        /** A stage uses entities without a geometry, such as vehicles, as references. */
+        /** A stage names an entity without a geometry as a reference, and the resolution may not use positions. */
+        MOVING_REFERENCE,
+        /** A stage takes its references from earlier stages, and none of them has a geometry. */
         NO_GEOMETRY,
         /** The neighborhood has too many entities, or the geometries of its references take too much memory. */
         TOO_MANY_ENTITIES,
@@ -47,12 +49,13 @@ public final class UnresolvableException extends Exception {
     /**
      * Returns the exception for a reference that has no geometry.
      *
-     * @param key the member of the stage from which the reference comes: {@code references} or {@code from}
+     * @param reason {@code MOVING_REFERENCE} or {@code NO_GEOMETRY}
      * @param advice the end of the message, beginning with punctuation
      */
-    static UnresolvableException noGeometry(int stage, String key, EntityId id, String advice) {
+    static UnresolvableException noGeometry(Reason reason, int stage, EntityId id, String advice) {
+        String key = reason == Reason.MOVING_REFERENCE ? "references" : "from";
         return new UnresolvableException(
-                Reason.NO_GEOMETRY, "$.stages[" + stage + "]." + key, "entity '" + id + "' has no geometry" + advice);
+                reason, "$.stages[" + stage + "]." + key, "entity '" + id + "' has no geometry" + advice);
     }
 
     public static UnresolvableException positionsUnavailable() {

@@ -9,12 +9,12 @@ import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -23,8 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,7 +128,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
         Optional<Status> status = board.of(constraint.described())
                 .filter(known -> constraint.described().hasMembers() && board.mayInspect(served));
         return new Summary(
- board.warningFor(served),
+                board.warningFor(served),
                 status.isPresent() && constraint.neighborhood().hasMembers()
                         ? OptionalInt.of(status.get().entities())
                         : OptionalInt.empty());
@@ -150,7 +148,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
                     answer.getWorldVersion(),
                     List.of(),
                     "",
-                    answer.getReasonString()));
+                    MovingReferences.withoutFlag(answer.getReasonString())));
         }
     }
 
@@ -164,7 +162,7 @@ public final class StatusTopics implements SessionListener, SubscriptionListener
                     status.getWorldVersion(),
                     status.getMissing(),
                     status.getFailure(),
-                    status.getWarning()));
+                    MovingReferences.withoutFlag(status.getWarning())));
         } catch (IllegalArgumentException e) {
             throw new UndecodableException("status: " + e.getMessage());
         }

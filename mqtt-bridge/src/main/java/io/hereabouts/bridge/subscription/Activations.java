@@ -250,7 +250,7 @@ public final class Activations implements SessionListener {
      */
     private String reasonForClient(PendingSubscription pending, String reason) {
         return mayInspectAwaited(pending)
-                ? reason
+                ? MovingReferences.withoutFlag(reason)
                 : "the neighborhood or ENTITY geofence was not resolved; details need the permission read-world";
     }
 

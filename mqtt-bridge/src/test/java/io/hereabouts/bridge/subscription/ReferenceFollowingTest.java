@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.subscription;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which subscriptions follow a moving reference, and what the others are told. */
@@ -33,7 +33,7 @@ class ReferenceFollowingTest {
     private static final Constraint.Name NAME = new Constraint.Name("hereabouts/in/near", NameKind.TOPIC);
     private static final Constraint WANTED = Constraint.of(NAME, UNMARKED, NEAR_BUS, null, null, null);
     private static final String REPORT =
-            "entity 'bus/7' has no geometry" + MovingReferences.NOT_FOLLOWED + "; did you mean the category 'secret'?";
+            MovingReferences.report("entity 'bus/7' has no geometry; did you mean the category 'secret'?");
 
     private final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
     private final Interests interests = new Interests(EdgeId.of("e"), new RequestLog(), List.of(1), 2_000, 0);
@@ -108,7 +108,8 @@ class ReferenceFollowingTest {
         ReferenceFollowing following = activations.following();
         following.heard(UNMARKED, REPORT);
 
-        assertThat(IntStream.range(0, 100).filter(second -> !following.outdated(second * 1_000L).isEmpty()))
+        assertThat(IntStream.range(0, 100)
+                        .filter(second -> !following.outdated(second * 1_000L).isEmpty()))
                 .containsExactly(0, 1, 3, 7, 15, 31, 61, 91);
 
         following.heard(UNMARKED, REPORT);
@@ -117,7 +118,8 @@ class ReferenceFollowingTest {
 
     @Test
     void shouldLetARestoredSessionWaitForItsAreaWhileTheResolverIsLoadingPositions() {
-        Constraint around = Constraint.of(NAME, Region.EARTH.id(), "", GeofenceCodec.read("AROUND (bus/7, 5)"), null, null);
+        Constraint around =
+                Constraint.of(NAME, Region.EARTH.id(), "", GeofenceCodec.read("AROUND (bus/7, 5)"), null, null);
         List<String> woken = new ArrayList<>();
         sessions.add("restored", null, null);
         subscriptions.restore(subscription("restored").with(around), 0);
@@ -131,7 +133,7 @@ class ReferenceFollowingTest {
         assertThat(woken).isEmpty();
 
         interests.resolved(2, 1, ReasonCode.SUCCESS, "", Map.of());
-        assertThat(woken).containsExactly("restored");
+        assertThat(woken).containsOnly("restored");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.world.UnresolvableException;
 import java.util.List;
 
 /**
@@ -15,6 +16,17 @@ import java.util.List;
  * @param reason a text for the MQTT Reason String that says what is wrong and where
  */
 record Refusal(ReasonCode reasonCode, String reason) {
+
+    static Refusal of(UnresolvableException cause) {
+        String reason = String.valueOf(cause.getMessage());
+        return switch (cause.reason()) {
+            case UNKNOWN_REFERENCE, NO_GEOMETRY -> new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, reason);
+            case MOVING_REFERENCE ->
+                new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, MovingReferences.report(reason));
+            case TOO_MANY_ENTITIES, TOO_SLOW, TOO_COMPLEX -> new Refusal(ReasonCode.QUOTA_EXCEEDED, reason);
+            case UNAVAILABLE -> new Refusal(ReasonCode.SERVER_UNAVAILABLE, reason);
+        };
+    }
 
     static Refusal sameHandle(NeighborhoodId id, NeighborhoodId other) {
         return new Refusal(
@@ -30,7 +42,7 @@ record Refusal(ReasonCode reasonCode, String reason) {
      */
     static Refusal unknownReferences(String descriptor, List<EntityId> ids, String warning) {
         if (MovingReferences.areReportedIn(warning)) {
-            return new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "$.stages: " + warning);
+            return new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, warning);
         }
         String unknown = "unknown entity '" + ids.get(0) + "'";
         return new Refusal(

@@ -131,13 +131,7 @@ public final class ResolutionExecutor implements AutoCloseable {
             refuse("invalid", begin, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e, refused);
             return;
         } catch (UnresolvableException e) {
-            ReasonCode code =
-                    switch (e.reason()) {
-                        case UNKNOWN_REFERENCE, NO_GEOMETRY -> ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
-                        case TOO_MANY_ENTITIES, TOO_SLOW, TOO_COMPLEX -> ReasonCode.QUOTA_EXCEEDED;
-                        case UNAVAILABLE -> ReasonCode.SERVER_UNAVAILABLE;
-                    };
-            refuse(e.reason().name().toLowerCase(Locale.ROOT), begin, code, e, refused);
+            refuse(e.reason().name().toLowerCase(Locale.ROOT), begin, Refusal.of(e), refused);
             return;
         } catch (TooLargeException e) {
             refuse("too_large", begin, ReasonCode.QUOTA_EXCEEDED, e, refused);
@@ -169,8 +163,12 @@ public final class ResolutionExecutor implements AutoCloseable {
     }
 
     private void refuse(String outcome, long begin, ReasonCode code, Throwable cause, Consumer<Refusal> refused) {
+        refuse(outcome, begin, new Refusal(code, String.valueOf(cause.getMessage())), refused);
+    }
+
+    private void refuse(String outcome, long begin, Refusal refusal, Consumer<Refusal> refused) {
         metrics.resolution(outcome, Duration.ofNanos(System.nanoTime() - begin));
-        refused.accept(new Refusal(code, String.valueOf(cause.getMessage())));
+        refused.accept(refusal);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.hereabouts.resolver.filters;
 
-import io.hereabouts.resolver.ownership.InputOffset;
-import io.hereabouts.model.interest.Interest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.model.entity.Category;
@@ -10,11 +8,12 @@ import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.geometry.GeometryCodec;
-import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.UnresolvableException;
@@ -198,6 +197,16 @@ class FilterRegistryMovesTest {
     }
 
     @Test
+    void shouldReportNoMovingReferenceBecauseOfTheWordsInAnEntityId() throws Exception {
+        String words = Objects.requireNonNull(join(NEAR_BUS).refusal()).reason();
+
+        Refusal refusal =
+                Objects.requireNonNull(join(NEAR_BUS.replace("bus/7", words)).refusal());
+
+        assertThat(refusal.reason()).contains("unknown entity").matches(text -> !MovingReferences.areReportedIn(text));
+    }
+
+    @Test
     void shouldFollowAgainAfterATakeover() throws Exception {
         positions.put("bus/7", AT_GATE);
 
@@ -280,8 +289,7 @@ class FilterRegistryMovesTest {
                 var filter = filters.build(resolve.descriptor(), resolve.unknown(), this::positionOf);
                 perform(registry.resolved(resolve.neighborhood(), filter, now));
             } catch (UnresolvableException e) {
-                var refusal = new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, String.valueOf(e.getMessage()));
-                perform(registry.refused(resolve.neighborhood(), refusal, now));
+                perform(registry.refused(resolve.neighborhood(), Refusal.of(e), now));
             }
         }
     }

@@ -12,10 +12,10 @@ package io.hereabouts.schemas.descriptor;
 public final class MovingReferences {
 
     /**
-     * The words that follow "entity 'bus/7' has no geometry" in a resolver's refusal or warning for an unmarked
-     * descriptor. Edges recognize these words, so they must be the same in all releases.
+     * Begins a resolver's refusal or warning that reports a moving reference. It stands in for a field, because edges
+     * of release 2.0 could not read the resolver's records with a new schema. No other text begins like this.
      */
-    public static final String NOT_FOLLOWED = ", and the subscription does not follow its position";
+    private static final String REPORT = "[moving-reference] ";
 
     // A canonical descriptor ends in "]}", so it never ends like this.
     private static final String MARK = ",\"positions\":true}";
@@ -36,8 +36,18 @@ public final class MovingReferences {
         return isMarked(text) ? text.substring(0, text.length() - MARK.length()) + "}" : text;
     }
 
-    /** Returns whether a resolver's refusal or warning says that an unmarked descriptor has a moving reference. */
+    /** Flags a refusal or warning as a report that an unmarked descriptor has a moving reference. */
+    public static String report(String text) {
+        return REPORT + text;
+    }
+
+    /** Returns whether a resolver's refusal or warning is a {@link #report}. */
     public static boolean areReportedIn(String text) {
-        return text.contains(NOT_FOLLOWED);
+        return text.startsWith(REPORT);
+    }
+
+    /** Returns a resolver's refusal or warning as a client should see it, without the flag of a {@link #report}. */
+    public static String withoutFlag(String text) {
+        return areReportedIn(text) ? text.substring(REPORT.length()) : text;
     }
 }

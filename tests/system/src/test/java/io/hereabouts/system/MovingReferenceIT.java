@@ -244,7 +244,7 @@ class MovingReferenceIT {
 
         Ack ofSurveyor = subscribe(client("surveyor").connect(), "three", "neighborhood", gatesNear("bus/3"));
         assertThat(ofSurveyor.code()).isEqualTo(0x87);
-        assertThat(ofSurveyor.reason()).contains("needs read-state");
+        assertThat(ofSurveyor.reason()).startsWith("$.stages[0].references: entity").contains("needs read-state");
         as("surveyor").expect(403, "POST", "resolve", gatesNear("bus/3"));
         assertThat(as("surveyor")
                         .expect(200, "POST", "constraint", "{'properties':{'geofence':'AROUND (bus/3, 5)'}}")
@@ -282,7 +282,7 @@ class MovingReferenceIT {
         awaitDelivery(dispatcher, "four", "gate/4", 0);
         assertNothingReceived(surveyor, "gate/4");
         surveyor.subscribe("$hereabouts/neighborhoods/#", AT_LEAST_ONCE);
-        assertThat(next(surveyor)).contains("\"state\":\"incomplete\",\"entities\":0");
+        assertThat(next(surveyor)).contains("\"state\":\"incomplete\",\"entities\":0").contains("\"warning\":\"entity 'bus/4' has no geometry");
     }
 
     @Test

@@ -53,7 +53,8 @@ public final class FilterBuilder {
         }
     }
 
-    private static final PositionSource NOT_FOLLOWED = new PositionSource.None(MovingReferences.NOT_FOLLOWED);
+    private static final PositionSource.None NOT_FOLLOWED =
+            new PositionSource.None(", and the subscription does not follow its position");
 
     private final WorldModel world;
     private final int partitions;
@@ -129,7 +130,8 @@ public final class FilterBuilder {
         return resolution.unknown().stream()
                 .findFirst()
                 .filter(first -> resolution.positions().keySet().containsAll(resolution.unknown()))
-                .map(first -> "entity '" + first + "' has no geometry" + MovingReferences.NOT_FOLLOWED);
+                .map(first ->
+                        MovingReferences.report("entity '" + first + "' has no geometry" + NOT_FOLLOWED.advice()));
     }
 
     private SpatialFilter members(NeighborhoodDescriptor parsed, Resolution resolution) throws TooLargeException {
