@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.password4j.BcryptFunction;
+import io.hereabouts.bridge.Edge;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.runtime.ops.OpsEndpoint;
@@ -41,6 +44,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,9 +60,12 @@ class MovingReferenceIT {
     private static final String HASH =
             BcryptFunction.getInstance(4).hash("secret").getResult();
     private static final String END = "end";
+    /** A topic name for each way to follow a vehicle. */
+    private static final List<String> FORMS = List.of("around", "near", "named-around", "named-near");
 
     private final Started started = new Started();
     private Path directory;
+    private Wiring wiring;
     private KafkaProducer<byte[], byte[]> tracker;
     private String stateTopic;
     private int port;
@@ -93,6 +100,7 @@ class MovingReferenceIT {
                 Map.of());
         EmbeddedStack stack = started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry()));
         stack.serve(started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of()))));
+        wiring = stack.wiring();
         port = stack.mqttPort();
         console = URI.create("http://127.0.0.1:"
                 + stack.startConsole(new SimpleMeterRegistry()).port());
@@ -150,7 +158,7 @@ class MovingReferenceIT {
         MqttTestClient statuses = client("dispatcher").connect();
         statuses.subscribe("none", AT_LEAST_ONCE, "geofence", around);
         statuses.subscribe("$hereabouts/neighborhoods/#", AT_LEAST_ONCE);
-        assertThat(next(statuses)).contains(ack.reason());
+        assertThat(next(statuses)).contains(ack.reason()).doesNotContain("worldVersion");
         publish("one", "car/1", 1, "too early");
         assertNothingReceived(subscriber, "car/1");
 
@@ -220,6 +228,76 @@ class MovingReferenceIT {
     }
 
     @Test
+    void shouldStillFollowAVehicleInASessionThatAnotherEdgeHasRestored() throws Exception {
+        followAndDisconnect(port, 7);
+        resumeAtNewEdge("other", 7);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldStillFollowAVehicleAfterARestartOfTheEdge() throws Exception {
+        try (Edge edge = launchEdge("restarted")) {
+            followAndDisconnect(edge.port(), 8);
+        }
+        resumeAtNewEdge("restarted", 8);
+    }
+
+    /** Begins a session that follows the bus with this number in each of the four {@link #FORMS}. */
+    private void followAndDisconnect(int edgePort, int number) throws Exception {
+        String bus = "bus/" + number;
+        String around = "AROUND (" + bus + ", 500)";
+        put(bus, "null");
+        put("gate/" + number, point(number));
+        put("gate/" + (number + 20), point(number + 20));
+        report(bus, number, Duration.ZERO);
+        wiring.applyRules("subscriptions: {escort: {geofence: '%s'}, gates: {neighborhood: %s}}"
+                .formatted(around, gatesNear(bus).replace('\n', ' ')));
+        MqttTestClient client = persistent(edgePort).startSession(600);
+        client.subscribe("around", AT_LEAST_ONCE, "geofence", around);
+        client.subscribe("near", AT_LEAST_ONCE, "neighborhood", gatesNear(bus));
+        client.subscribe("hereabouts/in/escort/named-around", AT_LEAST_ONCE);
+        client.subscribe("hereabouts/in/gates/named-near", AT_LEAST_ONCE);
+        awaitDeliveryInEachForm(client, number);
+        client.disconnect();
+    }
+
+    /** Asserts that the session gets the messages that it has missed near the bus, and then follows the bus. */
+    private void resumeAtNewEdge(String id, int number) throws Exception {
+        int far = number + 20;
+        for (String topic : FORMS) {
+            publish(topic, "gate/" + far, far, "too far");
+            publish(topic, "gate/" + number, number, topic);
+        }
+        try (Edge edge = launchEdge(id)) {
+            MqttTestClient client = persistent(edge.port());
+            assertThat(client.resumeSession(600)).isTrue();
+            await().until(() -> client.payloads().containsAll(FORMS));
+            assertThat(client.payloads()).doesNotContain("too far");
+
+            report("bus/" + number, far, Duration.ZERO);
+            awaitDeliveryInEachForm(client, far);
+            client.endSession();
+        }
+    }
+
+    private void awaitDeliveryInEachForm(MqttTestClient client, int gate) {
+        await().until(() -> {
+            FORMS.forEach(topic -> publish(topic, "gate/" + gate, gate, topic + gate));
+            return FORMS.stream().allMatch(topic -> client.payloads().contains(topic + gate));
+        });
+    }
+
+    private Edge launchEdge(String id) throws Exception {
+        return Edge.launch(wiring.edge(EdgeId.of(id)), new SimpleMeterRegistry());
+    }
+
+    private MqttTestClient persistent(int edgePort) {
+        return started.add(MqttTestClient.builder(edgePort, "persistent")
+                .credentials("dispatcher", "secret")
+                .build());
+    }
+
+    @Test
     void shouldRevealNoPositionWithoutReadStateOrAGrantThatNamesTheNeighborhood() throws Exception {
         put("bus/3", "null");
         put("gate/3", point(3));
@@ -244,7 +322,9 @@ class MovingReferenceIT {
 
         Ack ofSurveyor = subscribe(client("surveyor").connect(), "three", "neighborhood", gatesNear("bus/3"));
         assertThat(ofSurveyor.code()).isEqualTo(0x87);
-        assertThat(ofSurveyor.reason()).startsWith("$.stages[0].references: entity").contains("needs read-state");
+        assertThat(ofSurveyor.reason())
+                .startsWith("$.stages[0].references: entity")
+                .contains("needs read-state");
         as("surveyor").expect(403, "POST", "resolve", gatesNear("bus/3"));
         assertThat(as("surveyor")
                         .expect(200, "POST", "constraint", "{'properties':{'geofence':'AROUND (bus/3, 5)'}}")
@@ -282,7 +362,9 @@ class MovingReferenceIT {
         awaitDelivery(dispatcher, "four", "gate/4", 0);
         assertNothingReceived(surveyor, "gate/4");
         surveyor.subscribe("$hereabouts/neighborhoods/#", AT_LEAST_ONCE);
-        assertThat(next(surveyor)).contains("\"state\":\"incomplete\",\"entities\":0").contains("\"warning\":\"entity 'bus/4' has no geometry");
+        assertThat(next(surveyor))
+                .contains("\"state\":\"incomplete\",\"entities\":0")
+                .contains("\"warning\":\"entity 'bus/4' has no geometry");
     }
 
     @Test
