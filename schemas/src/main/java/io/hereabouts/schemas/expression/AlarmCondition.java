@@ -108,7 +108,7 @@ public final class AlarmCondition {
          * @param geofence the properties of the geofence; empty for an alarm without a collection
          */
         public Verdict test(AlarmCondition condition, Map<String, String> geofence) {
-            long size = Math.max(message.size(), condition.readsGeofence ? EntityFilter.size(geofence) : 0);
+            long size = Math.max(message.size(), condition.readsGeofence ? EntityExpression.size(geofence) : 0);
             budget -= condition.passes() * Math.max(MIN_CHARGED_SIZE, size);
             return budget >= 0 ? condition.compiled.test(with(geofence)) : Verdict.FAILED;
         }
