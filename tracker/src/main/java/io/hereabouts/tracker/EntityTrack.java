@@ -33,8 +33,8 @@ final class EntityTrack {
     /** The value of {@code lastHeard} for a member of a silence rule that has never published. */
     static final long NOT_HEARD = 0;
 
-    private static final int MAX_PAYLOADS = 8;
-    private static final int MAX_PAYLOAD_BYTES = 4_096;
+    static final int MAX_PAYLOADS = 8;
+    static final int MAX_PAYLOAD_BYTES = 4_096;
     private static final Comparator<StatePayload> BY_TIME = Comparator.comparingLong(StatePayload::getTime);
 
     private final String entity;
@@ -124,6 +124,9 @@ final class EntityTrack {
             alarms.applyLive(content, fix != null && outcome != Outcome.LATE);
         } else if (report.isForAlarms()) {
             alarms.applyReplayed(content);
+        }
+        if (content.hasSkippedTests()) {
+            outcome = Outcome.DEAD_LETTER;
         }
     }
 
@@ -254,7 +257,7 @@ final class EntityTrack {
         return silence.isWatchedMember();
     }
 
-    /** Returns whether the applied publication was current, late or replayed, for the metrics. */
+    /** Returns whether the applied publication was current, late or replayed, or too large for some alarms. */
     Outcome outcome() {
         return outcome;
     }

@@ -25,11 +25,14 @@ final class MessageContent {
     /** The total size of the copies after which no further copy is made. */
     private static final int MAX_COPIED_BYTES = 256 << 10;
 
+    private static final int MAX_STORED_BYTES = EntityTrack.MAX_PAYLOADS * EntityTrack.MAX_PAYLOAD_BYTES;
+
     private static final String PAYLOAD = "payload";
 
     private final Report report;
     private AlarmCondition.@Nullable Input input;
     private int copiedBytes;
+    private long storedBytes;
 
     MessageContent(Report report) {
         this.report = report;
@@ -48,26 +51,32 @@ final class MessageContent {
         return input;
     }
 
-    /** Returns the payload for an event or a timer; null if it is too large, or if the budget is spent. */
+    /** Returns whether alarms have not tested this message, because it is too large for so many tests. */
+    boolean hasSkippedTests() {
+        return input != null && input.hasSkippedTests();
+    }
+
+    /**
+     * Returns the payload to store with a pending alarm; null if it is too large. The alarms of a message store no more
+     * than the latest state of an entity does.
+     */
     @Nullable
-    ByteBuffer copyPayload() {
+    ByteBuffer payloadToStore() {
         ByteBuffer payload = report.publication().getPayload();
-        if (payload.remaining() > MAX_PAYLOAD_BYTES || copiedBytes >= MAX_COPIED_BYTES) {
-            return null;
-        }
-        copiedBytes += payload.remaining();
-        return payload;
+        storedBytes += payload.remaining();
+        return payload.remaining() <= EntityTrack.MAX_PAYLOAD_BYTES && storedBytes <= MAX_STORED_BYTES ? payload : null;
     }
 
     /** Adds the whole payload to an event: as JSON, or else as a string. A binary payload is omitted. */
     void addPayloadTo(TrackerEvent event) {
-        ByteBuffer payload = copyPayload();
-        if (payload != null) {
+        ByteBuffer payload = report.publication().getPayload();
+        if (payload.remaining() <= MAX_PAYLOAD_BYTES && copiedBytes < MAX_COPIED_BYTES) {
+            copiedBytes += payload.remaining();
             addPayloadTo(event, payload, input());
         }
     }
 
-    /** Adds a result of {@link #copyPayload} to an event, as {@link #addPayloadTo(TrackerEvent)} does. */
+    /** Adds a result of {@link #payloadToStore} to an event, as {@link #addPayloadTo(TrackerEvent)} does. */
     static void addPayloadTo(TrackerEvent event, ByteBuffer payload) {
         addPayloadTo(event, payload, new AlarmCondition.Input("", "", List.of(), payload));
     }

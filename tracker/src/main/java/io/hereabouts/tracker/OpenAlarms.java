@@ -95,7 +95,7 @@ final class OpenAlarms {
                     definition.raise().hashCode(),
                     millis,
                     message.report().appendedAt(),
-                    occasion.isReplayed ? null : message.copyPayload());
+                    occasion.isReplayed ? null : message.payloadToStore());
             put(open, open.getSince(), pending);
         }
     }

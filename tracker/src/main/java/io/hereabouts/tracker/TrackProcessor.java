@@ -79,13 +79,15 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private static final long CACHE_BYTES = 96L << 20;
 
     /**
-     * The reason in the dead letter for a fix that takes too much work to test, or that would make the entity's state
+     * The reason in the dead letter for a message that takes too much work to test, or that would make the entity's state
      * too large.
      */
     private static final String TOO_COMPLEX = "too-complex";
 
     private static final String TOO_LARGE = "the entity's state would exceed " + EntityStore.MAX_RECORD_BYTES
             + " bytes, because of too many geofences or alarms at once, or very long topic names";
+
+    private static final String TOO_MANY_TESTS = "the publication was applied, but some alarms have not tested it, because it is too large for their cost";
 
     private final TrackerConfig config;
     private final int partitions;
@@ -220,7 +222,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         try {
             Optional<Outcome> outcome = apply(report, stored, change);
             if (outcome.isPresent()) {
-                return outcome.get();
+                return outcome.get() == Outcome.DEAD_LETTER ? deadLetter(record, TOO_COMPLEX, TOO_MANY_TESTS) : outcome.get();
             }
         } catch (TooComplexException e) {
             problem = e.getMessage();

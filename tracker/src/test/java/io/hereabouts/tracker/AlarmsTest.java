@@ -421,19 +421,60 @@ class AlarmsTest {
     }
 
     @Test
+    void shouldSkipOnlyTheCostlyTestsOfALargeMessageAndSaySo() throws Exception {
+        tracker.useRules(
+                """
+                alarms:
+                  costly: {raise: "text.matches('a{60}')"}
+                  cheap: {raise: "text.startsWith('a')"}
+                """);
+
+        tracker.publish("van/7", tracker.message("log", "a".repeat(60_000)));
+        assertThat(tracker.eventTopics()).containsExactly("cheap/raised");
+        assertThat(tracker.deadLetterReasons()).containsExactly("too-complex");
+
+        tracker.publish("van/7", tracker.message("log", "a".repeat(2_000)));
+        assertThat(tracker.eventTopics()).containsExactly("costly/raised");
+        assertThat(tracker.deadLetterReasons()).isEmpty();
+    }
+
+    @Test
+    void shouldStoreOnlySmallPayloadsWithPendingAlarms() throws Exception {
+        tracker.useRules(IntStream.range(0, 10)
+                .mapToObj(i -> "alarm%d: {raise: 'true', for: 10}".formatted(i))
+                .collect(Collectors.joining(", ", "alarms: {", "}")));
+        tracker.publish("van/small", tracker.message("log", "a".repeat(4_096)));
+        tracker.publish("van/large", tracker.message("log", "a".repeat(4_097)));
+
+        tracker.pass(ofSeconds(11));
+        // The timers of one punctuation may fire for a limited time only.
+        tracker.pass(ofSeconds(1));
+
+        List<String> withPayload = new ArrayList<>();
+        List<Publication> events = tracker.events();
+        for (Publication event : events) {
+            if (payload(event).has("payload")) {
+                withPayload.add(payload(event).path("entity").asText());
+            }
+        }
+        assertThat(events).hasSize(20);
+        assertThat(withPayload).hasSize(8).containsOnly("van/small");
+    }
+
+    @Test
     void shouldBoundTheCopiesOfAPayloadAndTheStateOfAnEntity() throws Exception {
         tracker.useRules(SPEEDING + "silence: {vans: {after: 60}}");
         tracker.change(ChangeSet.upsert(IntStream.range(2, 100)
                 .mapToObj(i -> site("school/" + i, "POINT (13.4 52.5)", Map.of("limit", "30")))
                 .toList()));
-        String large = "{\"speed\":40" + " ".repeat(65_000) + "}";
+        String large = "{\"speed\":40" + " ".repeat(10_000) + "}";
 
         List<String> raised = send(tracker.message("fleet/7", large)
                 .setLocation(speedAt(AT_SCHOOL, 0).getLocation()));
         assertThat(raised)
                 .hasSize(99)
                 .filteredOn(event -> event.endsWith(" 40"))
-                .hasSize(5);
+                .hasSize(27);
         assertThat(send(speed(0))).hasSize(99);
 
         after(50);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AlarmCondition {
 
-    /** The limit on the sum of the {@link #passes} of all alarms, which bounds the work for one message. */
+    /** The limit on the sum of the {@link #passes} of all alarms, so that all of them can test a small message. */
     public static final int MAX_TOTAL_PASSES = 1_024;
 
     private static final String GEOFENCE = "geofence";
@@ -82,8 +82,9 @@ public final class AlarmCondition {
     /**
      * One message, prepared for testing against all alarms. The payload is parsed at most once. Not thread-safe.
      *
-     * <p>All tests of a message share a budget. The budget suffices to test the largest message once against conditions
-     * with {@link #MAX_TOTAL_PASSES}, so only the tests for very many geofences can exceed it.
+     * <p>All tests of a message share a budget of passes times bytes, which takes at most about 40 ms. It suffices for
+     * {@link #MAX_TOTAL_PASSES} over 2 KiB, and for 32 passes over the largest message. A test that does not fit fails,
+     * and leaves the budget to cheaper tests.
      */
     public static final class Input {
 
@@ -91,7 +92,8 @@ public final class AlarmCondition {
         private static final int MIN_CHARGED_SIZE = 64;
 
         private final Variables message;
-        private long budget = (long) MAX_TOTAL_PASSES * Language.MAX_SIZE;
+        private long budget = MAX_TOTAL_PASSES * 2_048L;
+        private boolean hasSkippedTests;
 
         /**
          * Creates the input for one message.
@@ -108,9 +110,23 @@ public final class AlarmCondition {
          * @param geofence the properties of the geofence; empty for an alarm without a collection
          */
         public Verdict test(AlarmCondition condition, Map<String, String> geofence) {
+            long cost = cost(condition, geofence);
+            if (cost > budget) {
+                hasSkippedTests = true;
+                return Verdict.FAILED;
+            }
+            budget -= cost;
+            return condition.compiled.test(with(geofence));
+        }
+
+        private long cost(AlarmCondition condition, Map<String, String> geofence) {
             long size = Math.max(message.size(), condition.readsGeofence ? EntityExpression.size(geofence) : 0);
-            budget -= condition.passes() * Math.max(MIN_CHARGED_SIZE, size);
-            return budget >= 0 ? condition.compiled.test(with(geofence)) : Verdict.FAILED;
+            return condition.passes() * Math.max(MIN_CHARGED_SIZE, size);
+        }
+
+        /** Returns whether a {@link #test} has failed because it did not fit into the budget. */
+        public boolean hasSkippedTests() {
+            return hasSkippedTests;
         }
 
         private CelVariableResolver with(Map<String, String> geofence) {
@@ -122,8 +138,8 @@ public final class AlarmCondition {
          * of the message or of the geofence. Takes about a millisecond.
          */
         public String describeFailure(AlarmCondition condition, Map<String, String> geofence) {
-            if (budget < 0) {
-                return "the entity is in too many geofences for a message of this size";
+            if (cost(condition, geofence) > budget && hasSkippedTests) {
+                return "the message is too large for so many tests";
             }
             return condition.compiled.identifiers().contains("payload") && json().isEmpty()
                     ? message.payloadProblem()
