@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The last live fix of an entity. Times are epoch milliseconds.
  *
  * @param time the fix's own time, from which its age is counted
- * @param heardAt when Kafka stored the publication with the fix, or a later publication about the entity
  */
-public record Position(double lon, double lat, long time, long heardAt) {
+public record Position(double lon, double lat, long time) {
 
     /**
      * Reads the position from a value of the Kafka topic {@code state}.
@@ -33,15 +32,11 @@ public record Position(double lon, double lat, long time, long heardAt) {
         if (!Location.isValid(fix.getLon(), fix.getLat())) {
             throw new UndecodableException("the fix is outside lon -180..180, lat -90..90");
         }
-        return new Position(fix.getLon(), fix.getLat(), fix.getTime(), state.getLastHeard());
+        return new Position(fix.getLon(), fix.getLat(), fix.getTime());
     }
 
     public Location location() {
         return new Location(lon, lat);
     }
 
-    /** Returns whether both positions come from one fix, as they do after a publication without a location. */
-    public boolean isSameFix(@Nullable Position other) {
-        return other != null && time == other.time && lon == other.lon && lat == other.lat;
-    }
 }

@@ -94,7 +94,7 @@ public final class Positions implements HealthCheck, AutoCloseable {
     public void put(String entity, @Nullable Position position) {
         if (position == null || !isRecent(position)) {
             positions.remove(entity);
-        } else if (!position.isSameFix(positions.get(entity))) {
+        } else if (!position.equals(positions.get(entity))) {
             positions.put(entity, position);
         }
     }
@@ -132,7 +132,7 @@ public final class Positions implements HealthCheck, AutoCloseable {
         @Override
         public void apply(EntityId id, byte @Nullable [] value, @Nullable String owner) throws UndecodableException {
             Position position = Position.decode(value);
-            boolean isNew = position != null && isRecent(position) && !position.isSameFix(positions.get(id.value()));
+            boolean isNew = position != null && isRecent(position) && !position.equals(positions.get(id.value()));
             put(id.value(), position);
             if (isNew) {
                 updates.increment();
