@@ -87,7 +87,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private static final String TOO_LARGE = "the entity's state would exceed " + EntityStore.MAX_RECORD_BYTES
             + " bytes, because of too many geofences or alarms at once, or very long topic names";
 
-    private static final String TOO_MANY_TESTS = "the publication was applied, but some alarms have not tested it, because it is too large for their cost";
+    private static final String TOO_MANY_TESTS =
+            "the publication was applied, but some alarms have not tested it, because it is too large for their cost";
 
     private final TrackerConfig config;
     private final int partitions;
@@ -222,7 +223,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         try {
             Optional<Outcome> outcome = apply(report, stored, change);
             if (outcome.isPresent()) {
-                return outcome.get() == Outcome.DEAD_LETTER ? deadLetter(record, TOO_COMPLEX, TOO_MANY_TESTS) : outcome.get();
+                return outcome.get() == Outcome.DEAD_LETTER
+                        ? deadLetter(record, TOO_COMPLEX, TOO_MANY_TESTS)
+                        : outcome.get();
             }
         } catch (TooComplexException e) {
             problem = e.getMessage();

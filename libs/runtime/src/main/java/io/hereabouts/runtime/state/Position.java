@@ -38,5 +38,4 @@ public record Position(double lon, double lat, long time) {
     public Location location() {
         return new Location(lon, lat);
     }
-
 }
