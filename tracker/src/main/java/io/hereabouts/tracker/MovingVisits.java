@@ -225,11 +225,10 @@ final class MovingVisits {
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(SEARCH_STEPS, CROWDED);
         Function<Predicate<Circle>, Consumer<Trail>> freezeIf = isMet -> trail -> {
             budget.spend(STEPS_PER_CANDIDATE);
-            Position position = trail.at(time);
+            boolean isNew = !trail.entity().equals(fix.thing()) && !frozen.containsKey(trail.entity());
+            Position position = isNew ? trail.at(time) : null;
             if (position != null
                     && entities.isRecent(position, time)
-                    && !trail.entity().equals(fix.thing())
-                    && !frozen.containsKey(trail.entity())
                     && isMet.test(geofences.circleAround(position))
                     && resting.stream().noneMatch(visit -> visit.getGeofence().equals(trail.entity()))) {
                 if (frozen.size() + resting.size() >= MAX_VISITS) {
