@@ -37,7 +37,10 @@ final class FleetLoad implements AutoCloseable {
          * Enter and exit events that the tracker detects, for the geofence collection with the same name as this load.
          */
         COLLECTION,
-        /** The same as {@link #COLLECTION}, but each fix has a JSON payload that alarms can test. */
+        /**
+         * The same as {@link #COLLECTION}, but each fix has a JSON payload that alarms can test. The events of the
+         * alarm {@code <name of this load>-alarm} are counted.
+         */
         TELEMETRY,
         /** The events of that collection, which are counted, but neither predicted nor awaited. */
         ANY_EVENTS,
@@ -67,6 +70,7 @@ final class FleetLoad implements AutoCloseable {
     private record Awaited(long fix, Fleet.Event event) {}
 
     private final String name;
+    private final String alarmEvents;
     private final Mode mode;
     private final Fleet fleet;
     private final LoadClients clients;
@@ -98,6 +102,7 @@ final class FleetLoad implements AutoCloseable {
      */
     FleetLoad(Broker edge, String name, Mode mode, Fleet fleet, int window) throws IOException {
         this.name = name;
+        this.alarmEvents = TrackerTopics.EVENTS + name + "-alarm/";
         this.mode = mode;
         this.fleet = fleet;
         this.awaitedByVehicle = queues(fleet.vehicles());
@@ -122,6 +127,9 @@ final class FleetLoad implements AutoCloseable {
             case DETECT -> subscribeToSites(subscriber);
             case COLLECTION, TELEMETRY, ANY_EVENTS -> subscriber.subscribe(TrackerTopics.EVENTS + name + "/#", 1);
             case FIXES -> subscriber.subscribe(name + "/#", 1);
+        }
+        if (mode == Mode.TELEMETRY) {
+            subscriber.subscribe(alarmEvents + "#", 1);
         }
     }
 
@@ -222,7 +230,14 @@ final class FleetLoad implements AutoCloseable {
                 .invariant(name + ": unexpected events or deliveries", 0, unexpected.sum());
     }
 
-    /** Returns the number of events that have arrived in {@link Mode#ANY_EVENTS}, divided by the number of fixes. */
+    /** Waits until an event has arrived that is only counted. */
+    void awaitCountedEvent() throws IOException, InterruptedException {
+        if (!clients.await(() -> counted.sum() > 0)) {
+            throw new IOException(name + ": timed out waiting for the first event");
+        }
+    }
+
+    /** Returns the number of events that were only counted, divided by the number of fixes. */
     double eventsPerFix() {
         return (double) counted.sum() / sent;
     }
@@ -248,7 +263,7 @@ final class FleetLoad implements AutoCloseable {
         @Override
         public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
             String topicName = UTF_8.decode(topic).toString();
-            switch (mode) {
+            switch (topicName.startsWith(alarmEvents) ? Mode.ANY_EVENTS : mode) {
                 case ANY_EVENTS -> counted.increment();
                 case FIXES -> arrived(topicName, DELIVERY);
                 case DETECT ->

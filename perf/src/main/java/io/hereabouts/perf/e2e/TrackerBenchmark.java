@@ -47,8 +47,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The command {@code perf e2e tracker}. Each case starts stacks of its own for a candidate and its baselines. These
- * stacks take turns, so that each ratio comes from rounds that are close in time.
+ * The command {@code perf e2e tracker}. Each case starts stacks of its own. A candidate and its baselines
+ * take turns, so that each ratio comes from rounds that are close in time.
  */
 @Command(
         name = "tracker",
@@ -105,21 +105,22 @@ final class TrackerBenchmark extends Benchmark {
               moving: {geofences: {moving: 'moving/*'}, distance: %d, topic: 'moving/#', hysteresis: 0}
             """;
 
-    /** Ten alarms that test every fix. Only the first one is ever raised. */
+    /** Ten alarms that test every fix of the load {@code telemetry}. Only the first one is ever raised. */
     private static final String TEN_ALARMS =
             """
             alarms:
-              speeding: {raise: 'payload.speed > 100'}
-              crawling: {raise: 'payload.speed < 1', for: 600}
-              low-fuel: {raise: 'payload.fuel < 10', clear: 'payload.fuel > 20'}
-              overfilled: {raise: 'payload.fuel > 100'}
-              hot: {raise: 'payload.temperature > 110', clear: 'payload.temperature < 100'}
-              cold: {raise: 'payload.temperature < 20 && payload.rpm > 3000'}
-              overrevving: {raise: 'payload.rpm > 5000', for: 10}
-              stalled: {raise: 'payload.rpm == 0'}
-              open-door: {raise: "payload.door == 'open' && payload.speed > 5"}
-              open-at-site: {collection: telemetry, raise: "payload.door == 'open'"}
-            """;
+              telemetry-alarm: {%1$s, raise: 'payload.speed > 100'}
+              crawling: {%1$s, raise: 'payload.speed < 1', for: 600}
+              low-fuel: {%1$s, raise: 'payload.fuel < 10', clear: 'payload.fuel > 20'}
+              overfilled: {%1$s, raise: 'payload.fuel > 100'}
+              hot: {%1$s, raise: 'payload.temperature > 110', clear: 'payload.temperature < 100'}
+              cold: {%1$s, raise: 'payload.temperature < 20 && payload.rpm > 3000'}
+              overrevving: {%1$s, raise: 'payload.rpm > 5000', for: 10}
+              stalled: {%1$s, raise: 'payload.rpm == 0'}
+              open-door: {%1$s, raise: "payload.door == 'open' && payload.speed > 5"}
+              open-at-site: {%1$s, collection: telemetry, raise: "payload.door == 'open'"}
+            """
+                    .formatted("topic: 'telemetry/#'");
 
     @Parameters(
             paramLabel = "CASE",
@@ -266,33 +267,26 @@ final class TrackerBenchmark extends Benchmark {
         result.note("aim: moving ÷ fixed geofences 0.8");
     }
 
-    /** Compares two stacks with the same collection and the same fixes, of which one also has ten alarms. */
+    /**
+     * Compares two loads with the same fixes and equal collections, of which one matches the topic filters of ten
+     * alarms. The loads share a stack, because two JVMs can differ by more than the cost of the alarms.
+     */
     private void alarms(Result.Builder result)
             throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
         Fleet fleet = new Fleet(sites, vehicles, seed);
-        TrackedStack plain = new TrackedStack(fleet, "plain");
-        TrackedStack alarmed = new TrackedStack(TEN_ALARMS, fleet, "telemetry");
-        CountDownLatch raised = new CountDownLatch(1);
-        MqttClients.subscribe(
-                started.add(alarmed.fixture.edge().connect("alarms", event -> raised.countDown())),
-                TrackerTopics.EVENTS + "speeding/#",
-                1);
-
-        Candidate without = new Candidate(
-                "fixes without alarms", 1, tracking(load(plain.fixture, "plain", Mode.TELEMETRY, fleet), plain));
-        Candidate with = new Candidate(
-                "fixes with ten alarms",
-                1,
-                tracking(load(alarmed.fixture, "telemetry", Mode.TELEMETRY, fleet), alarmed));
+        TrackedStack stack = new TrackedStack(TEN_ALARMS, fleet, "plain", "telemetry");
+        FleetLoad plain = load(stack.fixture, "plain", Mode.TELEMETRY, fleet);
+        FleetLoad alarmed = load(stack.fixture, "telemetry", Mode.TELEMETRY, fleet);
+        Candidate without = new Candidate("fixes without alarms", 2, tracking(plain, stack));
+        Candidate with = new Candidate("fixes with ten alarms", 2, tracking(alarmed, stack));
         takeTurns(List.of(without, with));
-        if (!raised.await(TRACKER_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-            throw new MeasurementException("the tracker has raised no alarm");
-        }
+        alarmed.awaitCountedEvent();
 
         result.figure(without.measurement());
         result.figure(with.measurement());
-        new Figures(result, progress)
-                .atLeast(0.7, "fixes, with ten alarms ÷ without", with.measurement(), without.measurement());
+        Figures figures = new Figures(result, progress);
+        figures.add("alarm events per 100 fixes", "", 100 * alarmed.eventsPerFix());
+        figures.atLeast(0.7, "fixes, with ten alarms ÷ without", with.measurement(), without.measurement());
         result.note("aim: with ten alarms ÷ without 0.9");
     }
 
