@@ -79,8 +79,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private static final long CACHE_BYTES = 96L << 20;
 
     /**
-     * The reason in the dead letter for a message that takes too much work to test, or that would make the entity's state
-     * too large.
+     * The reason in the dead letter for a message that takes too much work to test, or that would make the entity's
+     * state too large.
      */
     private static final String TOO_COMPLEX = "too-complex";
 
