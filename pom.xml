@@ -70,12 +70,14 @@
     <it.forks>2</it.forks>
     <!-- Tests do not run long enough for the optimizing compiler, which would take half of their CPU time. -->
     <test.compiler.level>1</test.compiler.level>
-    <!-- These options save a sixth of the CPU time of a short-lived JVM. Only Linux has transparent huge pages, so
-         unrecognized options are ignored. MarkSweepDeadRatio=0 makes a full garbage collection free all unreachable
-         objects, so that tests can measure the heap. -->
+    <!-- These options save CPU time in a short-lived JVM. Without the optimizing compiler, the default code cache is so
+         small that methods are evicted and compiled again. Only Linux has transparent huge pages, so unrecognized
+         options are ignored. MarkSweepDeadRatio=0 makes a full garbage collection free all unreachable objects, so that
+         tests can measure the heap. Netty finds leaks without taking a stack trace at each use of a buffer. -->
     <test.jvm.tuning>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:MetaspaceSize=256m
-      -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
-      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.tuning>
+      -XX:ReservedCodeCacheSize=192m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
+      -Dio.netty.leakDetection.targetRecords=0</test.jvm.tuning>
   </properties>
 
   <dependencyManagement>

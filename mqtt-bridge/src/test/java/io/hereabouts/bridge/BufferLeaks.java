@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /**
  * A JUnit extension that runs a test class with Netty's paranoid leak detection, and fails the class if a buffer in
  * this JVM became unreachable without having been released. Netty itself would only log the leak. The failure shows
- * where the buffer was created and last used. Register this extension before those that start an edge, so that the edge
+ * where the buffer was created. Register this extension before those that start an edge, so that the edge
  * has stopped when the check runs.
  */
 public final class BufferLeaks implements BeforeAllCallback, AfterAllCallback {

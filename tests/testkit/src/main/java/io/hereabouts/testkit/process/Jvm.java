@@ -45,7 +45,8 @@ public final class Jvm {
 
     /**
      * Adds JVM options for a fast start and a small footprint, so that many JVMs can share a small machine. Do not use
-     * this for benchmarks, because it turns off the optimizing compiler.
+     * this for benchmarks, because it turns off the optimizing compiler. {@code test.jvm.tuning} in the root POM
+     * explains the options.
      */
     public Jvm small(int heapMegabytes) {
         return options(List.of(
@@ -53,8 +54,11 @@ public final class Jvm {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-XX:MetaspaceSize=256m",
+                "-XX:ReservedCodeCacheSize=192m",
                 "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote"));
+                "-XX:-BytecodeVerificationRemote",
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "-XX:+UseTransparentHugePages"));
     }
 
     public Jvm options(Collection<String> more) {
