@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -34,6 +35,13 @@ public final class TestKeys {
      * The password of all key stores. It contains characters that are special in many formats.
      */
     public static final String PASSWORD = "p<&>\"'$\\{x}";
+
+    static {
+        // By default, each reading or writing of a key store hashes the password 30,000 times.
+        for (String count : List.of("keyPbeIterationCount", "certPbeIterationCount", "macIterationCount")) {
+            System.setProperty("keystore.pkcs12." + count, "1");
+        }
+    }
 
     private final Path directory;
 

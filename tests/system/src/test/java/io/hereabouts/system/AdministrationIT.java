@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
-import com.password4j.BcryptFunction;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.Wiring;
@@ -91,7 +90,7 @@ class AdministrationIT {
                     publish: [{topics: '#', about: anything}]
                     subscribe: [{topics: '#'}, {topics: fenced, geofences: true}]
                 """
-                        .formatted(BcryptFunction.getInstance(4).hash("secret").getResult(), AREA));
+                        .formatted(Passwords.cheapHash("secret"), AREA));
         TestKafka kafka = started.add(TestKafka.shared());
         topicPrefix = kafka.prefix();
         Map<String, String> settings = new HashMap<>(Map.of(

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
-import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
@@ -81,7 +80,7 @@ class ConsolePageIT {
                   guest:
                     subscribe: [{topics: 'public/#'}]
                 """
-                        .formatted(PasswordHash.of("secret")));
+                        .formatted(Passwords.cheapHash("secret")));
         TestKafka kafka = started.add(TestKafka.shared());
         StackSettings settings = Settings.load(
                 Optional.empty(),

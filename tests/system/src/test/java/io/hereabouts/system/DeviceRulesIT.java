@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
@@ -78,7 +77,7 @@ class DeviceRulesIT {
         issuer = running.add(TokenIssuer.start());
         Path security = Files.writeString(
                 directory.resolve("security.yaml"),
-                SECURITY.formatted(PasswordHash.of("secret")) + issuer.jwtSection());
+                SECURITY.formatted(Passwords.cheapHash("secret")) + issuer.jwtSection());
         Map<String, String> settings = Map.of(
                 "data",
                 directory.resolve("data").toString(),

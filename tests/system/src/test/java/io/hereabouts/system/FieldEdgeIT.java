@@ -20,7 +20,6 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -856,7 +855,7 @@ class FieldEdgeIT {
                   device:
                     subscribe: [{topics: '#'}]
                 """
-                        .formatted(PasswordHash.of("secret-password")));
+                        .formatted(Passwords.cheapHash("secret-password")));
         Map<String, String> settings = new HashMap<>(key.settings());
         settings.putAll(Map.of(
                 "mqtt.listeners",

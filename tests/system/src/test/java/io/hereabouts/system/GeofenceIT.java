@@ -15,7 +15,6 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
@@ -758,7 +757,7 @@ class GeofenceIT {
               reader: {subscribe: [{topics: ["#"]}]}
               fencer: {subscribe: [{topics: ["#"], geofences: true}], publish: [{topics: ["#"]}]}
             """
-                        .formatted(PasswordHash.of("secret"), PARIS));
+                        .formatted(Passwords.cheapHash("secret"), PARIS));
         Edge north = clients.add(stack.startEdge("north", config -> config.set("mqtt.property-prefix", "h-")
                 .set("edge.location-max-age", "2s")
                 .set("security.file", file)));

@@ -11,7 +11,6 @@ import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.MvtReader;
 import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.TagKeyValueMapConverter;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
-import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
@@ -53,7 +52,7 @@ import org.locationtech.jts.geom.GeometryFactory;
 @SuppressWarnings("NullAway.Init")
 class HttpApiIT {
 
-    private static final String HASH = PasswordHash.of("secret");
+    private static final String HASH = Passwords.cheapHash("secret");
     private static final String POINT =
             "{'type':'Feature','categories':['gate'],'geometry':{'type':'Point','coordinates':[90,66.51326]}}";
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.password4j.BcryptFunction;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.Wiring;
@@ -57,8 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MovingReferenceIT {
 
-    private static final String HASH =
-            BcryptFunction.getInstance(4).hash("secret").getResult();
+    private static final String HASH = Passwords.cheapHash("secret");
     private static final String END = "end";
     /** A topic name for each way to follow a vehicle. */
     private static final List<String> FORMS = List.of("around", "near", "named-around", "named-near");

@@ -16,7 +16,6 @@ import io.hereabouts.console.Console;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
-import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
@@ -102,8 +101,8 @@ class RulesIT {
         cluster = new Cluster(directory, 1);
         store = cluster.add(new RulesStore(cluster.kafka, cluster.topics));
         world.apply(ChangeSet.upsert(List.of(point("depot/1"), point("stop/1"), point("stop/2"))));
-        Path security =
-                Files.writeString(directory.resolve("security.yaml"), SECURITY.formatted(PasswordHash.of("secret")));
+        Path security = Files.writeString(
+                directory.resolve("security.yaml"), SECURITY.formatted(Passwords.cheapHash("secret")));
         settings = cluster.settings("security.file=" + security, "neighborhood.max-entities=2");
         console = startConsole();
         ann = client(console, "ann");

@@ -11,7 +11,6 @@ import io.hereabouts.cli.admin.StateCommand;
 import io.hereabouts.console.Console;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
-import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
@@ -106,7 +105,7 @@ class StateApiIT {
                   state: {permissions: [read-state]}
                   world: {permissions: [read-world], subscribe: [{topics: '#'}]}
                 """
-                                .formatted(PasswordHash.of("secret"))
+                                .formatted(Passwords.cheapHash("secret"))
                         + issuer.jwtSection());
         StackSettings settings = Settings.load(
                 Optional.empty(),

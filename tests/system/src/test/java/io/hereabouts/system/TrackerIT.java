@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.admin.DoctorCommand;
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -91,7 +90,7 @@ class TrackerIT {
                 subscribe: [{topics: ['#', '$hereabouts/events/#'], geofences: true}]
                 permissions: [read-world, write-world, read-state, administer]
             """
-                    .formatted(PasswordHash.of("secret"));
+                    .formatted(Passwords.cheapHash("secret"));
 
     private static final int MAX_ENTITIES = 300;
 
