@@ -83,7 +83,7 @@ public final class Hereabouts {
     static final int USAGE = 2;
 
     public static void main(String[] args) {
-        run(args.length == 0 ? commandLine() : commandLineFor(args[0]), args);
+        run(commandLineFor(args), args);
     }
 
     /** Executes the command that the arguments select, and exits the JVM with its exit code. */
@@ -114,10 +114,11 @@ public final class Hereabouts {
     }
 
     /**
-     * Returns a tree with only the top-level command of this name, because reading the annotations of all commands
-     * would delay every start. For {@code help} and unknown names, returns the whole tree.
+     * Returns a tree with only the top-level command that the arguments name, because reading the annotations of
+     * all commands would delay every start. For {@code help} and unknown names, returns the whole tree.
      */
-    static CommandLine commandLineFor(String name) {
+    static CommandLine commandLineFor(String... args) {
+        String name = args.length == 0 ? "" : args[0];
         Command root = Hereabouts.class.getAnnotation(Command.class);
         for (Class<?> type : root.subcommands()) {
             if (type != HelpCommand.class

@@ -22,7 +22,7 @@ record CommandResult(int code, String out, String err) {
 
     /** Runs the command with the given writers, so that the caller can read the output while the command runs. */
     static CommandResult of(StringWriter out, StringWriter err, String... args) {
-        CommandLine command = Hereabouts.commandLine();
+        CommandLine command = Hereabouts.commandLineFor(args);
         // The output is buffered like real standard output, so that text that the command fails to flush is lost.
         command.setOut(new PrintWriter(new BufferedWriter(out), true));
         command.setErr(new PrintWriter(err, true));

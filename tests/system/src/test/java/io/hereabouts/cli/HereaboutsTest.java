@@ -36,7 +36,7 @@ class HereaboutsTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String... args) {
-        CommandLine command = Hereabouts.commandLine();
+        CommandLine command = Hereabouts.commandLineFor(args);
         command.setOut(new PrintWriter(out, true));
         command.setErr(new PrintWriter(err, true));
         return command.execute(args);
