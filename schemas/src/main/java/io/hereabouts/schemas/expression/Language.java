@@ -328,7 +328,7 @@ final class Language {
     }
 
     /**
-     * Describes the values that a valid expression reads; see {@link Operands}. The expression is compiled again,
+     * Describes the values that a valid expression reads; see {@link Operands}. The expression is parsed again,
      * because syntax trees are too large to keep for such a rare request.
      */
     String describeOperands(String expression, CelVariableResolver values) {
@@ -340,7 +340,7 @@ final class Language {
         return Operands.describeTypes(syntaxTree(expression).getExpr(), variables, values);
     }
 
-    /** Returns the string literals that a valid expression compares with {@code ==}. Compiles the expression again. */
+    /** Returns the string literals that a valid expression compares with {@code ==}. Parses the expression again. */
     List<String> comparedStrings(String expression) {
         return callsOf("_==_", syntaxTree(expression)).stream()
                 .flatMap(call -> call.args().stream())
@@ -352,7 +352,7 @@ final class Language {
 
     private CelAbstractSyntaxTree syntaxTree(String validExpression) {
         try {
-            return cel.compile(validExpression).getAst();
+            return cel.parse(validExpression).getAst();
         } catch (CelValidationException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
