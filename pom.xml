@@ -505,7 +505,7 @@
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>3600</it.timeout.seconds>
         <errorprone.excluded.paths>.*/target/generated-.*/.*</errorprone.excluded.paths>
-        <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300</test.jvm.args>
+        <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300 -Dhereabouts.sessions.seeds=6</test.jvm.args>
       </properties>
       <build>
         <plugins>
@@ -659,7 +659,7 @@
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
           -Dhereabouts.failover.long=true -Dhereabouts.expansion.partitions=3,12,64
           -Dhereabouts.austin.positions=50000 -Dhereabouts.edge.kills=10
-          -Dhereabouts.retained.rounds=420 -Dhereabouts.world.swaps=100
+          -Dhereabouts.retained.rounds=420 -Dhereabouts.world.swaps=100 -Dhereabouts.sessions.seeds=6
           -Dhereabouts.chaos.rate=300 -Dhereabouts.chaos.devices=5000 -Dhereabouts.chaos.moves=1000
           -Dhereabouts.chaos.broker-minutes=3 -Dhereabouts.webhook.outage-seconds=300</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>
@@ -689,7 +689,6 @@
                 <palantirJavaFormat>
                   <version>${palantir.version}</version>
                 </palantirJavaFormat>
-                <removeUnusedImports/>
               </java>
             </configuration>
             <executions>

@@ -63,7 +63,7 @@ class HandOverSimulationTest {
     static Stream<Arguments> runs() {
         return IntStream.range(
                         Integer.getInteger("hereabouts.sessions.seed", 0),
-                        Integer.getInteger("hereabouts.sessions.seeds", 6))
+                        Integer.getInteger("hereabouts.sessions.seeds", Faults.values().length))
                 .mapToObj(seed -> Arguments.of(seed, Faults.values()[seed % Faults.values().length]));
     }
 
