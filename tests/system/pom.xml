@@ -13,9 +13,9 @@
   <description>End-to-end tests of the whole system</description>
 
   <properties>
-    <!-- This module is built last and alone, so it needs several forks to keep two cores busy. -->
+    <!-- This module is built last, and its tests often wait, so it needs several forks to keep two cores busy. -->
     <test.forks>2</test.forks>
-    <it.forks>3</it.forks>
+    <it.forks>4</it.forks>
   </properties>
 
   <dependencies>
@@ -36,17 +36,6 @@
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-schemas</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-model</artifactId></dependency>
 
-    <dependency>
-      <!-- DependencyRulesTest checks the imports of every module. -->
-      <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-perf</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
@@ -170,6 +159,18 @@
     <profile>
       <!-- Writes the coverage of all modules by all tests to target/site/jacoco-aggregate. -->
       <id>full</id>
+      <properties>
+        <!-- The tagged tests need more CPU time, and wait less. -->
+        <it.forks>3</it.forks>
+      </properties>
+      <dependencies>
+        <dependency>
+          <!-- This module waits for perf, whose chaos tests and benchmarks need the machine to themselves. -->
+          <groupId>io.hereabouts</groupId>
+          <artifactId>hereabouts-perf</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -211,7 +212,16 @@
       <id>long</id>
       <properties>
         <test.compiler.level>4</test.compiler.level>
+        <it.forks>3</it.forks>
       </properties>
+      <dependencies>
+        <dependency>
+          <!-- As in the profile "full", this module waits for perf. -->
+          <groupId>io.hereabouts</groupId>
+          <artifactId>hereabouts-perf</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -1,4 +1,4 @@
-package io.hereabouts.cli;
+package io.hereabouts.perf;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
@@ -12,7 +12,10 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Enforces which modules and packages may depend on which. ARCHITECTURE.md has the diagram. */
+/**
+ * Enforces which modules and packages may depend on which. ARCHITECTURE.md has the diagram. The test is in this module,
+ * because no other module has the classes of all modules on its class path.
+ */
 @AnalyzeClasses(packages = "io.hereabouts", importOptions = DoNotIncludeTests.class)
 class DependencyRulesTest {
 
