@@ -397,12 +397,13 @@
 
   <profiles>
     <profile>
-      <!-- The quick build leaves this module out, so that it does not download the libraries of the tests. -->
+      <!-- The quick build leaves these modules out, so that it needs neither Node.js nor the test libraries. -->
       <id>system-tests</id>
       <activation>
         <property><name>!quick</name></property>
       </activation>
       <modules>
+        <module>tests/javascript</module>
         <module>tests/system</module>
       </modules>
     </profile>

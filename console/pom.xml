@@ -11,11 +11,6 @@
   <name>Hereabouts: console</name>
   <description>The web console and the HTTP API</description>
 
-  <properties>
-    <javascript.skip>${skipTests}</javascript.skip>
-    <javascript.ignored.exit.code>0</javascript.ignored.exit.code>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
@@ -78,73 +73,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <!-- Checks and tests the page's JavaScript. The quick build does not, so that it needs no Node.js. -->
-      <id>javascript</id>
-      <activation>
-        <property><name>!quick</name></property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <configuration>
-              <skip>${javascript.skip}</skip>
-              <executable>npm</executable>
-            </configuration>
-            <executions>
-              <execution>
-                <!-- This command follows the lock file as "npm ci" does, but keeps packages that are up to date. -->
-                <id>npm-install</id>
-                <phase>test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <commandlineArgs>install --no-save --ignore-scripts --no-audit --no-fund</commandlineArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>npm-test</id>
-                <phase>test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <commandlineArgs>test</commandlineArgs>
-                  <successCodes>
-                    <successCode>0</successCode>
-                    <successCode>${javascript.ignored.exit.code}</successCode>
-                  </successCodes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Continues after a failed test, as Surefire does. ./verify then finds the failure in the XML report. -->
-      <id>ignore-javascript-failures</id>
-      <activation>
-        <property><name>maven.test.failure.ignore</name><value>true</value></property>
-      </activation>
-      <properties>
-        <javascript.ignored.exit.code>1</javascript.ignored.exit.code>
-      </properties>
-    </profile>
-    <profile>
-      <!-- With -Dtest, only the named Java tests run. -->
-      <id>skip-javascript</id>
-      <activation>
-        <property><name>test</name></property>
-      </activation>
-      <properties>
-        <javascript.skip>true</javascript.skip>
-      </properties>
-    </profile>
-  </profiles>
 </project>

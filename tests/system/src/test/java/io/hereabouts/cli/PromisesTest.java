@@ -70,8 +70,11 @@ class PromisesTest {
     private static List<Path> testSources() throws IOException {
         List<Path> sources = new ArrayList<>();
         for (String module : find("<module>(.+)</module>", read("pom.xml"))) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
-                files.forEach(sources::add);
+            Path tests = ROOT.resolve(module).resolve("src/test/java");
+            if (Files.isDirectory(tests)) {
+                try (Stream<Path> files = Files.walk(tests)) {
+                    files.forEach(sources::add);
+                }
             }
         }
         return sources;
