@@ -64,8 +64,8 @@
     <test.timeout.seconds>600</test.timeout.seconds>
     <it.timeout.seconds>1800</it.timeout.seconds>
     <it.excluded.tags>chaos,docker,helm,perf,real-data,release,slow</it.excluded.tags>
-    <!-- The number of test JVMs per module. ./verify builds two modules at a time. A module overrides these numbers if
-         it is built alone, or if its tests mostly wait. -->
+    <!-- The number of test JVMs per module. ./verify builds several modules at a time. A module overrides these
+         numbers if other modules wait for it, or if its tests mostly wait. -->
     <test.forks>1</test.forks>
     <it.forks>2</it.forks>
     <!-- Tests do not run long enough for the optimizing compiler, which would take half of their CPU time. -->

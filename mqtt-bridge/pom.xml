@@ -12,6 +12,8 @@
   <description>The edge: an MQTT 5 broker on Kafka</description>
 
   <properties>
+    <!-- The rest of the build waits for this module. -->
+    <test.forks>2</test.forks>
     <!-- The integration tests mostly wait for Kafka, so several of them can run at once. -->
     <it.forks>4</it.forks>
   </properties>
