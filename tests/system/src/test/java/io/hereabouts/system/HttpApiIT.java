@@ -59,6 +59,7 @@ class HttpApiIT {
     @TempDir
     static Path directory;
 
+    private static SimpleMeterRegistry metrics;
     private static TestKafka kafka;
     private static EmbeddedStack stack;
     private static URI console;
@@ -67,7 +68,7 @@ class HttpApiIT {
 
     @BeforeAll
     static void start() throws Exception {
-        var metrics = new SimpleMeterRegistry();
+        metrics = new SimpleMeterRegistry();
         kafka = TestKafka.shared();
         stack = EmbeddedStack.launch(
                 Settings.load(
@@ -533,6 +534,8 @@ class HttpApiIT {
 
     @Test
     void shouldLimitStreamsAndFreeThoseThatAreClosed() throws Exception {
+        // The closed streams of other tests would reduce the share, until the console notices that they are closed.
+        await().until(() -> metrics.get("hereabouts.console.clients").gauge().value() == 0);
         ApiClient greedy = as("greedy");
         String subscribe = "{'topicFilter':'open/c'}";
         try (Started streams = new Started()) {
