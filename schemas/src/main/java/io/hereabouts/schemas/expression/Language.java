@@ -97,7 +97,6 @@ final class Language {
      */
     record Compiled(
             CelRuntime.Program program,
-            Shortcut shortcut,
             long passes,
             CelType resultType,
             Set<String> identifiers,
@@ -106,8 +105,7 @@ final class Language {
         /** Evaluates a Boolean expression. */
         Verdict test(CelVariableResolver variables) {
             try {
-                Object result = shortcut.evaluate(variables);
-                return (result == null ? program.eval(variables) : result) instanceof Boolean holds
+                return program.eval(variables) instanceof Boolean holds
                         ? (holds ? Verdict.TRUE : Verdict.FALSE)
                         : Verdict.FAILED;
             } catch (CelEvaluationException e) {
@@ -252,7 +250,6 @@ final class Language {
             }
             return new Compiled(
                     cel.createProgram(tree),
-                    Shortcut.of(tree.getExpr()),
                     passes,
                     tree.getResultType(),
                     identifiersOf(tree),
