@@ -48,9 +48,11 @@ final class Alarm {
         }
 
         Optional<String> problem() {
-            return tolerance.get() >= 0
+            long left = tolerance.get();
+            return left >= 0
                     ? Optional.empty()
-                    : Optional.of("cannot evaluate '" + key + "' for any recent message"
+                    : Optional.of("cannot evaluate '" + key + "' for "
+                            + (left == -1 ? "its last message" : "its recent messages")
                             + (cause.isEmpty() ? "" : ": " + cause));
         }
     }

@@ -2,8 +2,10 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.Distance;
+import io.hereabouts.schemas.expression.AlarmCondition;
 import io.hereabouts.tracker.GeofenceCollection.Member;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.WorldModel;
@@ -15,9 +17,22 @@ import java.util.List;
  * Turns the entities that a collection with fixed geofences selects into a {@link GeofenceCollection}. Immutable.
  *
  * @param isReadByAlarms whether an alarm reads the properties of the geofences
+ * @param requiredByAlarms the properties without which the condition of an alarm fails, in alphabetical order
  */
-record CollectionDefinition(CollectionRule rule, boolean isReadByAlarms)
+record CollectionDefinition(CollectionRule rule, boolean isReadByAlarms, List<String> requiredByAlarms)
         implements Neighborhoods.Definition<GeofenceCollection> {
+
+    static CollectionDefinition of(CollectionRule rule, List<AlarmRule> alarms) {
+        List<AlarmCondition> conditions = alarms.stream()
+                .flatMap(alarm -> alarm.conditionsOn(rule.name()))
+                .toList();
+        List<String> required = conditions.stream()
+                .flatMap(condition -> condition.requiredProperties().stream())
+                .distinct()
+                .sorted()
+                .toList();
+        return new CollectionDefinition(rule, !conditions.isEmpty(), required);
+    }
 
     @Override
     public NeighborhoodDescriptor descriptor() {
@@ -46,6 +61,15 @@ record CollectionDefinition(CollectionRule rule, boolean isReadByAlarms)
     }
 
     private String missingProperty(List<Member> members) {
+        for (String name : requiredByAlarms) {
+            List<Member> lacking = members.stream()
+                    .filter(member -> !member.allProperties().containsKey(name))
+                    .toList();
+            if (!lacking.isEmpty()) {
+                return "lacks the property '" + name + "', which an alarm needs, in " + lacking.size()
+                        + " of its geofences, such as " + lacking.get(0).id();
+            }
+        }
         return rule.properties().stream()
                 .filter(name ->
                         members.stream().noneMatch(member -> member.properties().containsKey(name)))

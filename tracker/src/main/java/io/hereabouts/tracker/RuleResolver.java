@@ -52,7 +52,7 @@ final class RuleResolver {
     private long worldVersion = -1;
     private volatile @Nullable ResolvedRules rules;
 
-    /** The problems of collections and silence rules as of the last update. Each has been logged once. */
+    /** The problems of collections and silence rules as of the last update. */
     private volatile List<RuleProblem> problems = List.of();
 
     /**
@@ -129,8 +129,7 @@ final class RuleResolver {
         Map<String, Definition<GeofenceCollection>> definitions = new LinkedHashMap<>();
         for (CollectionRule rule : document.collections()) {
             if (!rule.isMoving()) {
-                boolean isRead = document.alarms().stream().anyMatch(alarm -> alarm.readsGeofencesOf(rule.name()));
-                definitions.put(rule.name(), new CollectionDefinition(rule, isRead));
+                definitions.put(rule.name(), CollectionDefinition.of(rule, document.alarms()));
             }
         }
         return definitions;
@@ -154,14 +153,18 @@ final class RuleResolver {
 
     private void updateProblems(MovingEntities moving) {
         List<RuleProblem> current = new ArrayList<>(collections.problems());
+        // Waiting for the first position is normal after each start, so it is shown but not logged.
+        List<RuleProblem> waiting = new ArrayList<>();
         for (MovingGeofences collection : moving.collections()) {
             String warning = collection.warning();
             if (!warning.isEmpty()) {
-                current.add(new RuleProblem("collections", collection.rule().name(), warning));
+                (collection.size() == 0 ? waiting : current)
+                        .add(new RuleProblem("collections", collection.rule().name(), warning));
             }
         }
         current.addAll(silenceRules.problems());
         current.stream().filter(each -> !problems.contains(each)).forEach(each -> LOG.warn("The rule {}", each));
+        current.addAll(waiting);
         problems = current;
     }
 

@@ -402,8 +402,22 @@ class AlarmsTest {
 
         assertThat(problems())
                 .containsExactly(
-                        "alarms.typo cannot evaluate 'raise' for any recent message: payload.sped is missing",
-                        "alarms.type cannot evaluate 'clear' for any recent message: payload.speed is a number");
+                        "alarms.typo cannot evaluate 'raise' for its recent messages: payload.sped is missing",
+                        "alarms.type cannot evaluate 'clear' for its last message: payload.speed is a number");
+    }
+
+    @Test
+    void shouldReportAGeofenceThatLacksAPropertyUnlessTheAlarmTestsForIt() throws Exception {
+        tracker.useRules(SPEEDING);
+        tracker.change(ChangeSet.upsert(List.of(site("school/2", "POINT (13.5 52.5)", Map.of()))));
+
+        assertThat(problems())
+                .containsExactly(
+                        "collections.schools lacks the property 'limit', which an alarm needs, in 1 of its geofences,"
+                                + " such as school/2");
+
+        tracker.useRules(SPEEDING.replace("payload.speed >", "has(geofence.limit) && payload.speed >"));
+        assertThat(problems()).isEmpty();
     }
 
     @Test

@@ -3,7 +3,7 @@
 
 import { isSame, valueAt } from './ruleset.js';
 
-export const DEFAULT_MESSAGE = '{{entity}}: {{event}} {{geofence}} {{rule}}';
+export const DEFAULT_MESSAGE = '{{entity}}: {{event}} {{rule}} {{properties.name}} {{geofence}}';
 
 /**
  * @typedef {object} Preset
@@ -17,7 +17,8 @@ export const PRESETS = {
     slack: {
         title: 'Slack',
         body: (text) => ({
-            text: 'An event of Hereabouts',
+            // Slack shows this text in notifications, and interprets markup in it, so it names nothing of a device.
+            text: '{{collection}} {{rule}}: {{event}}',
             blocks: [{ type: 'section', text: { type: 'plain_text', text } }],
         }),
         path: 'body.blocks.0.text.text',

@@ -58,13 +58,17 @@ export function eventRow(
     onclick,
 ) {
     const details = [
+        distance != null && rule,
         reason && (REASONS.get(reason) ?? reason),
         distance != null && `${number(Math.round(distance))}\u00a0m apart`,
         payload && payloadLine(entity, payload),
     ].filter(Boolean);
     return h(
         'button.item.event',
-        { onclick, title: [entity, event, geofence, rule, ...details, clock(time)].filter(Boolean).join(' · ') },
+        {
+            onclick,
+            title: [...new Set([entity, event, geofence, rule, ...details, clock(time)])].filter(Boolean).join(' · '),
+        },
         eventBadge(event),
         h(
             'span',

@@ -117,10 +117,12 @@ function delivery({ state, backlog, oldest, lastDelivery, lastError, lastErrorTi
         refused > 0 && `${number(refused)} refused or skipped`,
         lost > 0 && `up to ${number(lost)} expired unsent`,
     ];
+    const isRefusing =
+        lastErrorTime != null && (lastDelivery == null || Date.parse(lastErrorTime) > Date.parse(lastDelivery));
     const when = lastErrorTime ? ` (${moment(lastErrorTime)})` : '';
     return [
         h('p.hint', facts.filter(Boolean).join(' · ')),
-        lastError && h(state === 'failing' ? 'p.error' : 'p.hint', `Last error: ${lastError}${when}`),
+        lastError && h(state === 'failing' || isRefusing ? 'p.error' : 'p.hint', `Last error: ${lastError}${when}`),
     ];
 }
 

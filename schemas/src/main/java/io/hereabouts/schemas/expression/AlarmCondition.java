@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,11 @@ public final class AlarmCondition {
     /** Returns whether the expression uses the variable {@code geofence}. */
     public boolean readsGeofence() {
         return readsGeofence;
+    }
+
+    /** Returns the properties of a geofence that the expression reads; none if it tests which properties exist. */
+    public Set<String> requiredProperties() {
+        return compiled.testsKeysOf(GEOFENCE) ? Set.of() : compiled.keysRead(GEOFENCE);
     }
 
     /** Returns how many times one test may read the message, from 1 to 512. */

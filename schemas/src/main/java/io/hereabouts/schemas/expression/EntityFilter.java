@@ -33,7 +33,7 @@ public final class EntityFilter extends EntityExpression {
     }
 
     public Set<String> propertiesRead() {
-        return compiled.propertiesRead();
+        return compiled.keysRead("properties");
     }
 
     /** Returns the string literals that the filter compares with {@code ==}. Takes about a millisecond. */

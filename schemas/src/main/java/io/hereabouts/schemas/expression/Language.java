@@ -13,6 +13,7 @@ import dev.cel.common.CelValidationException;
 import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableAst;
+import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
@@ -37,6 +38,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The compiler for the subset of CEL that users may write. An instance is configured with one set of variables and one
@@ -92,15 +94,37 @@ final class Language {
      *
      * @param passes see {@link EvaluationCost#passes}
      * @param identifiers the names of the variables and types that the expression uses
-     * @param propertiesRead the constant keys that the expression reads, as in {@code properties.key} and {@code
-     *     properties['key']}. A test with {@code has} does not count.
      */
     record Compiled(
             CelRuntime.Program program,
             long passes,
             CelType resultType,
             Set<String> identifiers,
-            Set<String> propertiesRead) {
+            CelAbstractSyntaxTree tree) {
+
+        /**
+         * Returns the constant keys that the expression reads from a variable, as in {@code variable.key} and {@code
+         * variable['key']}. A test with {@code has} does not count.
+         */
+        Set<String> keysRead(String variable) {
+            return nodesOf(tree)
+                    .flatMap(node -> keyReadFrom(variable, node).stream())
+                    .collect(Collectors.toUnmodifiableSet());
+        }
+
+        /** Returns whether the expression tests a variable for a key, with {@code has} or {@code in}. */
+        boolean testsKeysOf(String variable) {
+            return nodesOf(tree)
+                    .anyMatch(node -> node.selectOrDefault().testOnly()
+                            ? node.select().operand().identOrDefault().name().equals(variable)
+                            : node.callOrDefault().function().equals("@in")
+                                    && node.call()
+                                            .args()
+                                            .get(1)
+                                            .identOrDefault()
+                                            .name()
+                                            .equals(variable));
+        }
 
         /** Evaluates a Boolean expression. */
         Verdict test(CelVariableResolver variables) {
@@ -248,12 +272,7 @@ final class Language {
                         "the expression may read " + input + " " + passes + " times, the limit is " + MAX_PASSES
                                 + "; join fewer values with +, or use shorter patterns");
             }
-            return new Compiled(
-                    cel.createProgram(tree),
-                    passes,
-                    tree.getResultType(),
-                    identifiersOf(tree),
-                    keysReadFrom("properties", tree));
+            return new Compiled(cel.createProgram(tree), passes, tree.getResultType(), identifiersOf(tree), tree);
         } catch (CelValidationException e) {
             rejectForeignOperators(expression);
             CelIssue first = e.getErrors().get(0);
@@ -355,12 +374,8 @@ final class Language {
         }
     }
 
-    private static Set<String> keysReadFrom(String variable, CelAbstractSyntaxTree tree) {
-        return CelNavigableAst.fromAst(tree)
-                .getRoot()
-                .allNodes()
-                .flatMap(node -> keyReadFrom(variable, node.expr()).stream())
-                .collect(Collectors.toUnmodifiableSet());
+    private static Stream<CelExpr> nodesOf(CelAbstractSyntaxTree tree) {
+        return CelNavigableAst.fromAst(tree).getRoot().allNodes().map(CelNavigableExpr::expr);
     }
 
     private static Optional<String> keyReadFrom(String variable, CelExpr node) {

@@ -375,7 +375,7 @@ class TrackerIT {
         assertThat(metrics.get("hereabouts.tracker.full").gauge().value()).isOne();
         assertThat(doctor())
                 .containsPattern("(?m)^FAILED +tracker +" + refusal + ".* such as gw/")
-                .contains("alarms.typo cannot evaluate 'raise' for any recent message: payload.feul is missing");
+                .containsPattern("alarms.typo cannot evaluate 'raise' for its .*: payload.feul is missing");
 
         gateway.publish("fleet/9", AT_LEAST_ONCE, "{}", "entity", "van/9", "location", "geo:48.1,11.5");
         await().until(() -> api.send("GET", "state/van%2F9", "").statusCode() == 200);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,8 +74,10 @@ public record AlarmRule(
         }
     }
 
-    /** Returns whether a condition of this alarm reads the properties of the geofences of the named collection. */
-    public boolean readsGeofencesOf(String collectionName) {
-        return collectionName.equals(collection) && (raise.readsGeofence() || (clear != null && clear.readsGeofence()));
+    /** Returns the conditions of this alarm that read the properties of the geofences of the named collection. */
+    public Stream<AlarmCondition> conditionsOn(String collectionName) {
+        return collectionName.equals(collection)
+                ? Stream.concat(Stream.of(raise), Stream.ofNullable(clear)).filter(AlarmCondition::readsGeofence)
+                : Stream.empty();
     }
 }
