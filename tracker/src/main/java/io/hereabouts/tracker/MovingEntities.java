@@ -45,10 +45,11 @@ final class MovingEntities {
      * The limits for all collections together.
      *
      * @param positions the positions of all geofences, of about 50 bytes each; at least twice {@code geofences}
-     * @param patience how long a task waits for positions
+     * @param timeout how long a task waits for positions. The task's transaction is open meanwhile, and Kafka aborts it
+     *     after 10 s.
      */
-    record Limits(int geofences, int positions, Duration patience) {
-        static final Limits DEFAULT = new Limits(200_000, 2_000_000, Duration.ofSeconds(20));
+    record Limits(int geofences, int positions, Duration timeout) {
+        static final Limits DEFAULT = new Limits(200_000, 2_000_000, Duration.ofSeconds(7));
     }
 
     /** The instance for rules without moving geofences. */
@@ -75,7 +76,11 @@ final class MovingEntities {
     private long newest;
     private long positions;
 
-    /** Creates an instance without positions for those of the rules that have moving geofences. */
+    /**
+     * Creates an instance without positions for those of the rules that have moving geofences.
+     *
+     * @param now the time by this process's clock
+     */
     MovingEntities(List<CollectionRule> rules, Duration maxAge, Limits limits, long now) {
         this.maxAge = maxAge.toMillis();
         this.limits = limits;
@@ -147,8 +152,9 @@ final class MovingEntities {
     }
 
     /**
-     * Applies a record of the Kafka topic {@code publications} as {@link TrackProcessor} does, and returns whether it
-     * has a live fix of a moving geofence. The records of a partition must be passed in their order.
+     * Applies a record of the Kafka topic {@code publications}, and returns whether it has a live fix of a moving
+     * geofence. The records of a partition must be passed in their order. The {@link EntityQuota} does not apply,
+     * because the positions have their own limits.
      */
     boolean apply(ConsumerRecord<byte[], byte[]> record, int partitions, UserPropertyNames names)
             throws UndecodableException {
@@ -206,9 +212,9 @@ final class MovingEntities {
      * publications that the tasks have not processed yet. Takes time for each geofence.
      */
     void trim() {
-        long room = positions > limits.positions() ? limits.positions() / 10 : 0;
+        long margin = positions > limits.positions() ? limits.positions() / 10 : 0;
         trim(Math.max(horizon, processed.until() - TIMER_LAG));
-        while (positions > limits.positions() - room) {
+        while (positions > limits.positions() - margin) {
             trim(horizon + 1 + Math.abs(newest - horizon) / 16);
         }
     }
@@ -223,6 +229,11 @@ final class MovingEntities {
     /** Notes the uptime until which the trackers have processed all partitions. */
     void onProcessed(Uptime everywhere) {
         processed = everywhere;
+    }
+
+    /** Returns the time before which positions may have been removed. */
+    long horizon() {
+        return horizon;
     }
 
     /** Returns the time up to which the positions include all publications. */
@@ -257,7 +268,7 @@ final class MovingEntities {
     }
 
     private synchronized boolean await(long time) {
-        long deadline = System.nanoTime() + limits.patience().toNanos();
+        long deadline = System.nanoTime() + limits.timeout().toNanos();
         try {
             while (request(time) < time - MAX_LAG && completeUntil >= overdue) {
                 long left = deadline - System.nanoTime();

@@ -118,12 +118,16 @@ final class MovingVisits {
         return plus(after, resting);
     }
 
-    /** Emits the {@code dwell} events that are due. */
-    CollectionTrack fireDwellTimers(CollectionTrack track, Uptime uptime) {
+    /**
+     * Emits the {@code dwell} events that are due.
+     *
+     * @param latest the entity's last fix, which is newer than that of the track if it has not been tested
+     */
+    CollectionTrack fireDwellTimers(CollectionTrack track, StateFix latest, Uptime uptime) {
         List<CollectionVisit> due = new ArrayList<>();
         List<CollectionVisit> others = new ArrayList<>();
         for (CollectionVisit visit : track.getVisits()) {
-            (dwellDue(track, visit, uptime) <= uptime.until() ? due : others).add(visit);
+            (dwellDue(track, visit, latest, uptime) <= uptime.until() ? due : others).add(visit);
         }
         if (due.isEmpty()) {
             return track;
@@ -135,28 +139,30 @@ final class MovingVisits {
     }
 
     /** Returns when the next dwell timer is due; {@link EntityTrack#NEVER} if none is running. */
-    long nextDwell(CollectionTrack track, Uptime uptime) {
+    long nextDwell(CollectionTrack track, StateFix latest, Uptime uptime) {
         long next = EntityTrack.NEVER;
         for (CollectionVisit visit : track.getVisits()) {
-            next = Math.min(next, dwellDue(track, visit, uptime));
+            next = Math.min(next, dwellDue(track, visit, latest, uptime));
         }
         return next;
     }
 
-    private long dwellDue(CollectionTrack track, CollectionVisit visit, Uptime uptime) {
+    private long dwellDue(CollectionTrack track, CollectionVisit visit, StateFix latest, Uptime uptime) {
         long due = GeofenceVisits.due(geofences.rule(), track, visit, uptime);
-        return due > uptime.until() || isAt(visit.getGeofence(), track.getFix(), due, uptime) ? due : EntityTrack.NEVER;
+        return due > uptime.until() || isAt(visit.getGeofence(), latest, due, uptime) ? due : EntityTrack.NEVER;
     }
 
     /**
      * Returns whether a geofence was around a fix at the given time, and was not stale. A visit can outlast both,
-     * because it ends only with the entity's next fix, or with a timer.
+     * because it ends only with the entity's next fix, or with a timer. A timer that fires very late is decided by the
+     * oldest positions that are still known, so that it is not lost.
      */
     boolean isAt(String geofence, StateFix fix, long time, Uptime uptime) {
-        return entities.awaitPositions(time)
+        long known = Math.max(time, entities.horizon());
+        return entities.awaitPositions(known)
                 && freeze(
                         geofence,
-                        time,
+                        known,
                         position -> !position.isForgotten()
                                 && time <= entities.staleAt(position, uptime)
                                 && isNear(fix, position));

@@ -176,8 +176,8 @@ final class Trip {
             MovingVisits moving = movingVisits(track.getCollection());
             if (collection != null) {
                 put(visits.fireDwellTimers(collection.rule(), track, uptime));
-            } else if (moving != null) {
-                put(moving.fireDwellTimers(track, uptime));
+            } else if (moving != null && fix != null) {
+                put(moving.fireDwellTimers(track, fix, uptime));
             }
         }
     }
@@ -223,8 +223,8 @@ final class Trip {
             MovingVisits moving = movingVisits(track.getCollection());
             if (collection != null) {
                 next = Math.min(next, GeofenceVisits.nextDue(collection.rule(), track, uptime));
-            } else if (moving != null) {
-                next = Math.min(next, moving.nextDwell(track, uptime));
+            } else if (moving != null && fix != null) {
+                next = Math.min(next, moving.nextDwell(track, fix, uptime));
             }
         }
         return next;

@@ -235,6 +235,34 @@ class MovingGeofencesTest {
     }
 
     @Test
+    void shouldFireATimerThatWasDueBeforeTheOldestPositions() throws Exception {
+        use("detect: dwell, dwell: 60");
+        move("truck/1", 0);
+        move("worker/7", 30);
+
+        tracker.passWithBacklog(Duration.ofMinutes(3));
+        var unused = tracker.resolver.rules().moving().startAt(tracker.now());
+        run(1);
+
+        assertThat(events()).containsExactly("worker/7 dwell truck/1 30.0");
+    }
+
+    @Test
+    void shouldReportNoDwellOfAnEntityThatHasLeftWhileThePositionsWereUnknown() throws Exception {
+        use("detect: dwell, dwell: 60");
+        move("truck/1", 0);
+        move("worker/7", 30);
+
+        tracker.canReadPositions = false;
+        run(40);
+        move("worker/7", 900);
+        tracker.canReadPositions = true;
+        run(40);
+
+        assertThat(events()).isEmpty();
+    }
+
+    @Test
     void shouldTestNoFixFromBeforeTheOldestPositionsAndSaySo() throws Exception {
         tracker.movingLimits = new MovingEntities.Limits(10, 20, Duration.ZERO);
         use("hysteresis: 0");

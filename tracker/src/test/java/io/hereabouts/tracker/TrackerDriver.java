@@ -69,7 +69,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     final RuleResolver resolver = new RuleResolver(world, this::loadPositions, MAX_GEOFENCES, rules -> false);
     final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
 
-    MovingEntities.Limits movingLimits = new MovingEntities.Limits(20_000, 100_000, /* patience= */ Duration.ZERO);
+    MovingEntities.Limits movingLimits = new MovingEntities.Limits(20_000, 100_000, /* timeout= */ Duration.ZERO);
     boolean canReadPositions = true;
 
     private final Path directory;
