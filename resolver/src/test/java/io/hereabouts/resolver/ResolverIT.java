@@ -192,7 +192,7 @@ class ResolverIT extends ResolverFixture {
         world.down = true;
         Interest down = TestCity.interest(ZONE_55, "a", edge.id);
         Resolved unavailable = edge.answer(edge.send(down, ZONE_55.canonicalText()));
-        assertThat(unavailable.getReasonCode()).isEqualTo(0x97);
+        assertThat(unavailable.getReasonCode()).isEqualTo(0x88);
         assertThat(unavailable.getReasonString()).contains("connection refused");
 
         edge.leave(down);

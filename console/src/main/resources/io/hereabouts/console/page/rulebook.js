@@ -78,6 +78,13 @@ export async function announce(outcome) {
 }
 
 /**
+ * The file of each URL that this page has stored, so that saving again after an error writes no second file.
+ *
+ * @type {Map<string, string>}
+ */
+const urlFiles = new Map();
+
+/**
  * Has the console store a new URL of a chat service in a file, because such a URL is a secret. Returns the change with
  * that file in place of the URL.
  *
@@ -88,8 +95,8 @@ async function withoutSecret(change) {
     const { url, ...keys } = change.keys ?? {};
     const isChat = change.key === 'webhooks' && (bodyOf(keys)?.format ?? '') in PRESETS;
     if (!isChat || typeof url !== 'string' || url === change.before?.url) return change;
-    const { file } = await post('rules/url-files', { url });
-    return { ...change, keys: { ...keys, 'url-file': file } };
+    if (!urlFiles.has(url)) urlFiles.set(url, (await post('rules/url-files', { url })).file);
+    return { ...change, keys: { ...keys, 'url-file': urlFiles.get(url) } };
 }
 
 /**

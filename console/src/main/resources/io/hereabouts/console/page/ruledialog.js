@@ -6,7 +6,17 @@ import { button, fill, findAll, focused, h } from './dom.js';
 import { book, Conflict, saveRules } from './rulebook.js';
 import { fieldset } from './rulefields.js';
 import { hiddenKeys, locate, SENDING } from './ruleforms.js';
-import { alarmsIn, causesEvents, findRule, freeName, isSame, orphansOf, textAt, webhooksOf } from './ruleset.js';
+import {
+    alarmsIn,
+    causesEvents,
+    findRule,
+    freeName,
+    isSame,
+    orphansOf,
+    textAt,
+    webhooksOf,
+    withTimeOutside,
+} from './ruleset.js';
 import { sentence } from './sentences.js';
 import { trial } from './trial.js';
 import { messageOf } from './values.js';
@@ -14,7 +24,7 @@ import { messageOf } from './values.js';
 /** @import { SampleMessage } from '#api' */
 /** @import { Child } from '#elements' */
 /** @import { Field, Form } from './ruleforms.js' */
-/** @import { Change, Keys, Rule } from './ruleset.js' */
+/** @import { Change, Keys, Rule, withTimeOutside } from './ruleset.js' */
 
 const SAVE_AGAIN = 'Somebody has changed the rules at the same moment. Save again.';
 
@@ -48,7 +58,7 @@ export function editRule(
     const [summary, failure] = [h('p.summary'), h('div.error', { role: 'alert' })];
     const submit = h('button.primary', 'Save');
     const webhooks = stored ? webhooksOf(book.rules, stored) : [];
-    const main = fieldset(form.fields, keys, changed);
+    const main = fieldset(form.fields, key === 'publish' ? withTimeOutside(keys) : keys, changed);
     const sending = causesEvents(key) && !webhooks.length ? fieldset(SENDING, {}, changed) : null;
     const naming = !stored && name ? fieldset([NAME], { name: freeName(book.rules, name) }, changed) : null;
     const preview = key === 'publish' ? trial(main.keys, sample) : null;

@@ -246,3 +246,17 @@ export function orphansOf(rules, rule) {
     const shared = namesakes.flatMap((other) => webhooksOf(rules, other));
     return webhooksOf(rules, rule).filter((each) => levelsOf(each)[0] === rule.name && !shared.includes(each));
 }
+
+/**
+ * Returns a publish rule with the keys for the time beside `location`, where the form edits them.
+ *
+ * @param {Keys} rule
+ * @returns {Keys}
+ */
+export function withTimeOutside(rule) {
+    if (valueAt(rule, 'location.time') == null) return rule;
+    const inside = Object.entries(Object(rule.location));
+    const isTime = (/** @type {[string, unknown]} */ [name]) => name.startsWith('time');
+    const location = Object.fromEntries(inside.filter((entry) => !isTime(entry)));
+    return { ...rule, location, ...Object.fromEntries(inside.filter(isTime)) };
+}

@@ -120,7 +120,7 @@ final class LeaseClaim {
 
     private EdgeRegistry.@Nullable Lease renewedSince(long pingOffset) {
         EdgeRegistry.Lease lease = log.registry().lease(edge);
-        return lease == null || lease.offset() < pingOffset ? null : lease;
+        return lease == null || lease.offset() < pingOffset || lease.stopped() ? null : lease;
     }
 
     private IllegalStateException alreadyRunning(EdgeRegistry.Lease holder) {

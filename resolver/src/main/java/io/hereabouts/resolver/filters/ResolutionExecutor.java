@@ -138,9 +138,7 @@ public final class ResolutionExecutor implements AutoCloseable {
             return;
         } catch (WorldUnavailableException e) {
             LOG.debug("The world model is unavailable: {}", e.getMessage());
-            // An edge of release 2.0 would put Server unavailable into a SUBACK, but it never follows a position.
-            ReasonCode code = followsPosition(descriptor) ? ReasonCode.SERVER_UNAVAILABLE : ReasonCode.QUOTA_EXCEEDED;
-            refuse("unavailable", begin, code, e, refused);
+            refuse("unavailable", begin, ReasonCode.SERVER_UNAVAILABLE, e, refused);
             return;
         } catch (VirtualMachineError e) {
             LOG.error("Out of memory while resolving {}", descriptor, e);
@@ -155,11 +153,6 @@ public final class ResolutionExecutor implements AutoCloseable {
         }
         metrics.resolution("resolved", Duration.ofNanos(System.nanoTime() - begin));
         resolved.accept(filter);
-    }
-
-    private static boolean followsPosition(String descriptor) {
-        return MovingReferences.isMarked(descriptor)
-                || Geofence.Resolved.ofCanonical(descriptor).orElse(null) instanceof Geofence.AroundEntity;
     }
 
     private void refuse(String outcome, long begin, ReasonCode code, Throwable cause, Consumer<Refusal> refused) {

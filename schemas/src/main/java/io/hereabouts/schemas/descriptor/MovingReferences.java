@@ -12,8 +12,7 @@ package io.hereabouts.schemas.descriptor;
 public final class MovingReferences {
 
     /**
-     * Begins a resolver's refusal or warning that reports a moving reference. It stands in for a field, because edges
-     * of release 2.0 could not read the resolver's records with a new schema. No other text begins like this.
+     * Begins a resolver's refusal or warning that reports a moving reference. No other text begins like this.
      */
     private static final String REPORT = "[moving-reference] ";
 

@@ -107,9 +107,8 @@ public final class PublishRule {
 
     /** Returns a text that is equal for two rules if their topic patterns differ only in the names of wildcards. */
     String shape() {
-        return topic.toString()
-                .replaceAll("\\{[\\w-]+\\.\\.\\.}", "{...}")
-                .replaceAll("\\{(?!(" + CLIENT + "|" + USER + ")})[\\w-]+}", "+");
+        String unbound = "\\{(?!(" + CLIENT + "|" + USER + ")[.}])[\\w-]+";
+        return topic.toString().replaceAll(unbound + "\\.\\.\\.}", "{...}").replaceAll(unbound + "}", "+");
     }
 
     /** Applies the rule to a message. Returns null if the rule does not match the message. */

@@ -19,7 +19,7 @@ public final class RuleKeys {
     private static final Pattern NAME = Pattern.compile("[^/+#\\p{C}]{1,128}");
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,20})?");
-    private static final Pattern PLACEHOLDER = Pattern.compile("(^|/)\\{[\\w.-]+}(/|$)");
+    private static final Pattern PLACEHOLDER = Pattern.compile("(^|/)\\{[a-z][a-z_-]*(\\.\\.\\.)?}(/|$)");
     private static final TopicFilter ALL_TOPICS = TopicFilter.parse("#");
 
     private RuleKeys() {}
