@@ -24,7 +24,7 @@ import { messageOf } from './values.js';
 /** @import { SampleMessage } from '#api' */
 /** @import { Child } from '#elements' */
 /** @import { Field, Form } from './ruleforms.js' */
-/** @import { Change, Keys, Rule, withTimeOutside } from './ruleset.js' */
+/** @import { Change, Keys, Rule } from './ruleset.js' */
 
 const SAVE_AGAIN = 'Somebody has changed the rules at the same moment. Save again.';
 
