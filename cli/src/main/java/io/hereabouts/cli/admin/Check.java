@@ -66,7 +66,6 @@ record Check(String name, State state, String detail, long millis) {
 
     @Override
     public String toString() {
-        String columns = String.format("%-8s %-12s ", state, name);
-        return columns + detail.replace("\n", "\n" + " ".repeat(columns.length()));
+        return String.format("%-8s %-12s %s", state, name, detail);
     }
 }

@@ -63,7 +63,7 @@ final class RulesCheck {
             }
             String findings = Stream.concat(differing.stream(), status.problems().stream())
                     .map(Object::toString)
-                    .collect(Collectors.joining("\n", stored + "; ", ""));
+                    .collect(Collectors.joining(";" + System.lineSeparator() + "  ", stored + "; ", ""));
             if (differing.stream().anyMatch(each -> each.version() < newest && each.refusal() != null)) {
                 throw new FailedException(findings);
             }
