@@ -292,7 +292,7 @@ class DoctorIT {
                     new RulesStore(KafkaConnection.to(kafka.bootstrapServers()), TopicCatalogue.withPartitions(1))) {
                 store.set("history: {}", "");
             }
-            awaitDoctor("(?m)^FAILED +rules .* tracker \\S+ uses version 2, because version 3 is invalid: line 1");
+            awaitDoctor("(?m)^FAILED +rules .*\\R +tracker \\S+ uses version 2, because version 3 is invalid: line 1");
             applyRules("devices.yaml");
         }
 
