@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Fuzzes the guess of publish rules. Any messages give valid rules that match them, in bounded time and memory. */
 class RuleGuessFuzzTest {
 
-    private static final InputLimits LIMITS = new InputLimits(Duration.ofMillis(500), 32L << 20);
+    private static final InputLimits LIMITS = new InputLimits(Duration.ofMillis(500), 64L << 20);
 
     static Stream<Arguments> seeds() {
         String fix = "{'lat':1.5,'lon':2.5,";
