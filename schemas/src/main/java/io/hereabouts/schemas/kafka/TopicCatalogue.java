@@ -240,6 +240,16 @@ public record TopicCatalogue(
         return prefix + "tracker-events";
     }
 
+    /** Returns the consumer group that records the history of this generation's {@link #publications}. */
+    public String recorderGroup() {
+        return prefix + "tracker-history" + generation.suffix();
+    }
+
+    /** Returns the consumer group that records the history of {@link #events}. */
+    public String eventRecorderGroup() {
+        return prefix + "tracker-history-events";
+    }
+
     /**
      * Returns the consumer group of a webhook.
      *

@@ -16,6 +16,19 @@ public final class TrackerTopics {
     public static final String FORGET = "$hereabouts/forget";
 
     /**
+     * The topic name of a request like {@link #FORGET} that also erases the recorded history. The tracker passes the
+     * request on to the Kafka topic {@code events}, so that it follows the last events of the forgotten entities. In
+     * that copy, the event time is the time at which Kafka stored the request.
+     */
+    public static final String ERASE = "$hereabouts/erase";
+
+    /**
+     * The prefix that replaces {@link #EVENTS} in an enter or exit that its collection does not detect. Such a record
+     * stays in the Kafka topic {@code events}, where only the recorder uses it, to store complete visits.
+     */
+    public static final String VISITS = "$hereabouts/visits/";
+
+    /**
      * The prefix of the topic names of the test messages that the command {@code doctor} sends. The tracker ignores
      * them.
      */
