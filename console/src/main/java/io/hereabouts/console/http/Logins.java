@@ -138,6 +138,7 @@ public final class Logins {
                 .put("readWorld", caller.may(Permission.READ_WORLD))
                 .put("writeWorld", caller.may(Permission.WRITE_WORLD))
                 .put("readState", caller.may(Permission.READ_STATE))
+                .put("readHistory", caller.may(Permission.READ_HISTORY))
                 .put("administer", caller.may(Permission.ADMINISTER));
         session.putObject("mqtt")
                 .put("host", config.edge().getHost())

@@ -74,7 +74,7 @@ class ConsolePageIT {
                   guest: {password: '%1$s', roles: [guest]}
                 roles:
                   admin:
-                    permissions: [read-world, write-world, read-state, administer]
+                    permissions: [read-world, write-world, read-state, read-history, administer]
                     publish: [{topics: '#', about: anything}]
                     subscribe: [{topics: '#', geofences: true}]
                   guest:

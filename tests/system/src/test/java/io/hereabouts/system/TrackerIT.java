@@ -88,7 +88,7 @@ class TrackerIT {
               operator:
                 publish: [{topics: '#', about: anything}]
                 subscribe: [{topics: ['#', '$hereabouts/events/#'], geofences: true}]
-                permissions: [read-world, write-world, read-state, administer]
+                permissions: [read-world, write-world, read-state, read-history, administer]
             """
                     .formatted(Passwords.cheapHash("secret"));
 

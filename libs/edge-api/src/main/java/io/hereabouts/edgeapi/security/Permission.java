@@ -14,6 +14,8 @@ public enum Permission {
      * allows subscriptions that follow a moving entity.
      */
     READ_STATE,
+    /** Allows reading the recorded locations, payloads, visits and events of all entities, whatever the ACLs say. */
+    READ_HISTORY,
     /**
      * Allows inspecting edges, routers and clients, disconnecting clients, ending sessions, deleting state, and reading
      * and changing the rules.
