@@ -20,7 +20,7 @@ import org.apache.kafka.common.KafkaException;
 /**
  * Moves the trackers' state to the next generation during a partition expansion. The trackers finish the publications
  * of the old generation, and then leave its consumer group. They start on the new generation when the old Kafka topic
- * {@code publications} has been deleted. Between these two moments, the caller must {@link #copy} the state.
+ * {@code filters} has been deleted. Between these two moments, the caller must {@link #copy} the state.
  *
  * <p>Every method throws a {@link KafkaException} if Kafka does not answer. Not thread-safe.
  */

@@ -33,12 +33,12 @@ final class TrackerGroups implements AutoCloseable {
     }
 
     /**
-     * Returns the Kafka topics of the oldest generation whose {@code publications} still exists. That is the current
+     * Returns the Kafka topics of the oldest generation that the trackers have not left yet. That is the current
      * generation, except at the end of a partition expansion.
      */
     TopicCatalogue oldest(TopicCatalogue current) throws InterruptedException {
         try {
-            return TopicAdmin.oldestGeneration(admin, current);
+            return TopicAdmin.trackedGeneration(admin, current);
         } catch (ExecutionException e) {
             throw unchecked(e);
         }

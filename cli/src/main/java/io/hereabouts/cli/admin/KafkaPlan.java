@@ -72,7 +72,7 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                 Acl.prefixed(
                         "group",
                         prefix,
-                        "Routers, resolvers, trackers and sources are consumer groups.",
+                        "Routers, resolvers, trackers, recorders and sources are consumer groups.",
                         "Read",
                         "Describe"),
                 Acl.prefixed(

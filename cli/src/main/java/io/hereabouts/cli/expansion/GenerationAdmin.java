@@ -177,16 +177,20 @@ final class GenerationAdmin implements AutoCloseable {
 
     /** Deletes the generation's Kafka topics. */
     void delete(TopicCatalogue topics) throws ExecutionException, InterruptedException {
-        // The topic publications is deleted first. As long as it exists, a repeated command copies the trackers'
-        // changelog again, so the changelog must outlive it.
-        for (String topic :
-                List.of(topics.publications(), topics.trackerChangelog().name(), topics.filters())) {
-            try {
-                unlessGone(admin.deleteTopics(List.of(topic)).all());
-            } catch (ExecutionException e) {
-                throwIfRefused(e, "delete Kafka topic " + topic);
-                throw e;
-            }
+        for (String topic : List.of(
+                topics.filters(),
+                topics.publications(),
+                topics.trackerChangelog().name())) {
+            deleteTopic(topic);
+        }
+    }
+
+    void deleteTopic(String topic) throws ExecutionException, InterruptedException {
+        try {
+            unlessGone(admin.deleteTopics(List.of(topic)).all());
+        } catch (ExecutionException e) {
+            throwIfRefused(e, "delete Kafka topic " + topic);
+            throw e;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.hereabouts.cli.expansion;
 
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.runtime.kafka.EdgeRegistry.Lease;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
@@ -242,7 +243,14 @@ public final class PartitionExpansion implements AutoCloseable {
             TopicCatalogue old = topics.at(generation);
             OptionalInt partitions = admin.partitionsOf(old.publications());
             if (generation.number() < now.current().number() && partitions.isPresent()) {
-                migrateTrackerState(new Generation(generation.number(), partitions.getAsInt()), now.current());
+                // The deletion of filters starts the trackers on the new generation. A second copy of the old state
+                // would then overwrite their changes.
+                if (admin.partitionsOf(old.filters()).isPresent()) {
+                    migrateTrackerState(new Generation(generation.number(), partitions.getAsInt()), now.current());
+                    awaitMembersLeft(generation);
+                    admin.deleteTopic(old.filters());
+                }
+                awaitRecorder(old);
             }
             remove(generation);
         }
@@ -267,18 +275,40 @@ public final class PartitionExpansion implements AutoCloseable {
         }
     }
 
+    /** Waits until the old generation is in the history. Deliveries and events do not wait for this step. */
+    private void awaitRecorder(TopicCatalogue old) throws ExecutionException, InterruptedException, TimeoutException {
+        try (RulesStore rules = new RulesStore(wiring.kafka(), topics)) {
+            if (!rules.newest().hasHistoryRule()) {
+                return;
+            }
+        }
+        await(
+                "the recorder to finish " + old.publications(),
+                () -> admin.partitionsOf(old.publications()).isEmpty() || admin.lag(old.recorderGroup(), old) == 0,
+                () ->
+                        "; deliveries and events continue. Run 'hereabouts doctor' to check the recorder and its database,"
+                                + " or delete that Kafka topic to leave its remaining publications out of the history");
+    }
+
+    /** Waits for the routers, resolvers and trackers. The recorders leave only when the publications are deleted. */
+    private void awaitMembersLeft(Generation generation)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        for (String group : groups(generation)) {
+            if (!group.equals(topics.at(generation).recorderGroup())) {
+                await("the members of consumer group " + group + " to leave", () -> admin.isEmpty(group));
+            }
+        }
+    }
+
     /** Deletes the Kafka topics and the consumer groups of a generation, after the groups' members have left. */
     private void remove(Generation generation) throws ExecutionException, InterruptedException, TimeoutException {
         TopicCatalogue gone = topics.at(generation);
-        List<String> groups = groups(generation);
         if (admin.exists(gone)) {
-            for (String group : groups) {
-                await("the members of consumer group " + group + " to leave", () -> admin.isEmpty(group));
-            }
+            awaitMembersLeft(generation);
             admin.delete(gone);
             progress.accept("removed " + gone.publications() + " and " + gone.filters());
         }
-        for (String group : groups) {
+        for (String group : groups(generation)) {
             // The deletion is retried, because a process that was just starting may have joined the group.
             await("the members of consumer group " + group + " to leave", () -> admin.deleteGroup(group));
         }
@@ -304,7 +334,8 @@ public final class PartitionExpansion implements AutoCloseable {
         return List.of(
                 wiring.router().at(generation).group(),
                 wiring.resolver().at(generation).group(),
-                topics.at(generation).trackerGroup());
+                topics.at(generation).trackerGroup(),
+                topics.at(generation).recorderGroup());
     }
 
     private void awaitEdges(String who, Predicate<Lease> isDone)

@@ -36,6 +36,11 @@ public record RulesVersion(long number, String text, String user, long storedAt,
         return webhooks;
     }
 
+    /** Returns whether this version has a history rule. The rest of the document need not be valid. */
+    public boolean hasHistoryRule() {
+        return json().filter(document -> !document.path("history").isEmpty()).isPresent();
+    }
+
     /** Returns the keys and values of the document, or empty if it is malformed. */
     Optional<JsonNode> json() {
         try {

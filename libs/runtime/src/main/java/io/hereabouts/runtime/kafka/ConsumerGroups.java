@@ -140,12 +140,12 @@ public final class ConsumerGroups {
 
     /**
      * Returns the progress of the trackers. At the end of a partition expansion, the trackers still use the consumer
-     * group of the {@linkplain TopicAdmin#oldestGeneration old generation}, and the lag includes both generations.
+     * group of the {@linkplain TopicAdmin#trackedGeneration old generation}, and the lag includes both generations.
      *
      * @param current the names of the Kafka topics in the current generation
      */
     public Trackers trackers(TopicCatalogue current) throws ExecutionException, InterruptedException {
-        TopicCatalogue oldest = TopicAdmin.oldestGeneration(admin, current);
+        TopicCatalogue oldest = TopicAdmin.trackedGeneration(admin, current);
         long lag = lag(oldest.trackerGroup(), oldest.publications());
         if (!oldest.equals(current)) {
             lag += lag(current.trackerGroup(), current.publications());

@@ -258,6 +258,17 @@ public final class TopicAdmin implements AutoCloseable {
         return current;
     }
 
+    /**
+     * Returns the names of the Kafka topics in the generation that has the trackers' state. A partition expansion
+     * deletes the old {@code filters} when it has copied that state, but may keep the old {@code publications} for the
+     * recorder. Thread-safe.
+     */
+    public static TopicCatalogue trackedGeneration(Admin admin, TopicCatalogue current)
+            throws InterruptedException, ExecutionException {
+        TopicCatalogue oldest = oldestGeneration(admin, current);
+        return oldest.equals(current) || describe(admin, oldest.filters()).isEmpty() ? current : oldest;
+    }
+
     private static Optional<TopicDescription> describe(Admin admin, String topic)
             throws InterruptedException, ExecutionException {
         try {
