@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> {
 
     private static final byte[] FORGET = TrackerTopics.FORGET.getBytes(StandardCharsets.UTF_8);
+    private static final byte[] ERASE = TrackerTopics.ERASE.getBytes(StandardCharsets.UTF_8);
 
     private static final int CHECKED_OFFSETS = 0x3ff;
 
@@ -95,7 +96,8 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
             deadLetter(publication, source, DeadLetters.UNDECODABLE, e.getMessage());
             return;
         }
-        if (isForget(framed, topic)) {
+        // These are commands for the tracker, and must not reach the subscribers of $hereabouts/#.
+        if (hasTopic(framed, topic, FORGET) || hasTopic(framed, topic, ERASE)) {
             return;
         }
         if (RerouteHeader.isIn(publication.headers())) {
@@ -119,16 +121,15 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
     }
 
     /**
-     * Returns whether a publication has the topic name {@code $hereabouts/forget}. Such a publication is a command for
-     * the tracker, and must not reach the subscribers of {@code $hereabouts/#}.
+     * Returns whether a publication has the given topic name.
      *
      * @param topic the position of the topic name in {@code framed}: its start in the high 32 bits, its length in the
      *     low 32 bits
      */
-    private static boolean isForget(byte[] framed, long topic) {
-        return (int) topic == FORGET.length
+    private static boolean hasTopic(byte[] framed, long topic, byte[] name) {
+        return (int) topic == name.length
                 && Arrays.equals(
-                        framed, (int) (topic >>> 32), (int) (topic >>> 32) + FORGET.length, FORGET, 0, FORGET.length);
+                        framed, (int) (topic >>> 32), (int) (topic >>> 32) + name.length, name, 0, name.length);
     }
 
     private void lookup(byte[] key, byte[] framed, long topic, RecordMetadata source) {

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueIterator;
@@ -50,7 +49,7 @@ final class EntityStore implements AutoCloseable {
     private final KeyValueStore<String, byte[]> store;
     private final EntityCache cache;
     private final EntityQuota quota;
-    private final Consumer<String> onDelete;
+    private final BiConsumer<String, @Nullable TrackedEntity> onDelete;
     private final Map<String, Long> entitiesByOwner = new HashMap<>();
 
     /** The incomplete requests to forget entities, each with the id at which it continues. */
@@ -62,9 +61,14 @@ final class EntityStore implements AutoCloseable {
      * Wraps a state store, and counts the entities in it. Counting takes about a second per million entities.
      *
      * @param cacheBytes the maximum heap in bytes for the cache of decoded entities
-     * @param onDelete is called with the id of each entity that is deleted, for whichever reason
+     * @param onDelete is called with the id of each entity that is deleted, for whichever reason, and with the state
+     *     whose visits must be ended in the history, if there is one
      */
-    EntityStore(KeyValueStore<String, byte[]> store, EntityQuota quota, long cacheBytes, Consumer<String> onDelete) {
+    EntityStore(
+            KeyValueStore<String, byte[]> store,
+            EntityQuota quota,
+            long cacheBytes,
+            BiConsumer<String, @Nullable TrackedEntity> onDelete) {
         this.store = store;
         this.cache = new EntityCache(cacheBytes, store::putAll);
         this.quota = quota;
@@ -73,7 +77,7 @@ final class EntityStore implements AutoCloseable {
         try (KeyValueIterator<String, byte[]> all = store.all()) {
             all.forEachRemaining(entry -> {
                 if (entry.key.startsWith(ForgetRequest.KEY_PREFIX)) {
-                    ForgetRequest request = ForgetRequest.ofKey(entry.key);
+                    ForgetRequest request = ForgetRequest.ofStored(entry.key, entry.value);
                     forgetting.put(request, request.prefix());
                 } else {
                     count(ownerOf(entry.value), entry.key, 1);
@@ -98,7 +102,7 @@ final class EntityStore implements AutoCloseable {
             return unlessForgotten(entity, Framing.decode(bytes, TrackedEntity.class));
         } catch (UndecodableException e) {
             LOG.error("Deleting the state of {}, because it cannot be read: {}", entity, e.getMessage());
-            delete(entity);
+            delete(entity, null);
             return null;
         }
     }
@@ -107,7 +111,9 @@ final class EntityStore implements AutoCloseable {
     private @Nullable TrackedEntity unlessForgotten(String entity, TrackedEntity state) {
         for (ForgetRequest request : forgetting.keySet()) {
             if (request.covers(entity, state)) {
-                delete(entity);
+                boolean isErased = forgetting.keySet().stream()
+                        .anyMatch(each -> each.erasesHistory() && each.covers(entity, state));
+                delete(entity, isErased ? null : state);
                 return null;
             }
         }
@@ -153,13 +159,18 @@ final class EntityStore implements AutoCloseable {
         cache.flush();
     }
 
-    void delete(String entity) {
+    /**
+     * Deletes the state of an entity.
+     *
+     * @param last that state; null if it is unknown, or if the entity's history is erased
+     */
+    void delete(String entity, @Nullable TrackedEntity last) {
         cache.evict(entity);
         byte[] deleted = store.delete(entity);
         if (deleted != null) {
             count(ownerOf(deleted), entity, -1);
         }
-        onDelete.accept(entity);
+        onDelete.accept(entity, last);
     }
 
     private static String ownerOf(byte[] state) {
@@ -180,7 +191,7 @@ final class EntityStore implements AutoCloseable {
      * deleted at once, and the others by {@link #continueForgetting}.
      */
     void forget(ForgetRequest request) {
-        store.put(request.key(), new byte[1]);
+        store.put(request.key(), request.value());
         forgetting.put(request, request.prefix());
         forgetPage(request);
     }

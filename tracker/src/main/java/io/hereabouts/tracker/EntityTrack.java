@@ -140,6 +140,7 @@ final class EntityTrack {
             CollectionRule rule =
                     rules.collectionRule(event.payload().path("collection").asText());
             if (rule != null
+                    && event.isPublished()
                     && rule.topic().matches(content.report().topic())
                     && !event.payload().has(TrackerEvent.REASON)) {
                 content.addFieldsTo(event, rule.payload());

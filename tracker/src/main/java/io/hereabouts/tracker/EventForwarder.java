@@ -11,6 +11,7 @@ import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
@@ -113,8 +114,12 @@ final class EventForwarder implements TopicFollower.Task {
     private void send(ConsumerRecord<byte[], byte[]> record, PublicationSink to)
             throws SinkFailedException, ExecutionException, InterruptedException {
         try {
-            EntityId entity = EntityId.of(new String(record.key(), StandardCharsets.UTF_8));
-            to.send(entity, Framing.decode(Objects.requireNonNullElse(record.value(), new byte[0]), Publication.class));
+            Publication event =
+                    Framing.decode(Objects.requireNonNullElse(record.value(), new byte[0]), Publication.class);
+            // The other records are meant only for the recorder.
+            if (TrackerTopics.isEvent(event.getTopic())) {
+                to.send(EntityId.of(new String(record.key(), StandardCharsets.UTF_8)), event);
+            }
         } catch (UndecodableException | IllegalArgumentException e) {
             // Only trackers write this Kafka topic, so dead letters are too rare to keep a producer open for them.
             try (var producer = new KafkaProducer<byte[], byte[]>(kafka.producer("hereabouts-tracker-dead-letter"))) {

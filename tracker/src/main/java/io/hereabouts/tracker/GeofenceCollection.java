@@ -135,6 +135,14 @@ final class GeofenceCollection {
             return rule.detection();
         }
 
+        /** The history needs every enter and exit. {@link GeofenceVisits} hides those that the rule does not detect. */
+        @Override
+        public boolean detects(Event event) {
+            return event == Event.ENTER
+                    || event == Event.EXIT
+                    || detection().events().contains(event);
+        }
+
         private List<Envelope> boxes() {
             return NearBoxes.around(geometry.getEnvelopeInternal(), distance);
         }

@@ -138,7 +138,8 @@ final class GeofenceVisits {
         for (EventRule.Occurrence<Member> occurrence : result.events()) {
             Member member = occurrence.fence();
             CollectionVisit visit = stored(new Visit<>(member, 0), entered, next);
-            ObjectNode payload = emit(occurrence.event(), name, visit, next.getTime(), next);
+            ObjectNode payload = emit(
+                    occurrence.event(), detects(collection, occurrence.event()), name, visit, next.getTime(), next);
             if (occurrence.event() == Event.ENTER && !isOutside(previous, member)) {
                 payload.put("initial", true);
             }
@@ -242,11 +243,8 @@ final class GeofenceVisits {
         if (inside.equals(before.keySet())) {
             return track;
         }
-        BiConsumer<Event, CollectionVisit> report = (event, visit) -> {
-            if (detects(collection, event)) {
-                annotate.accept(event, emit(event, track.getCollection(), visit, time, latest));
-            }
-        };
+        BiConsumer<Event, CollectionVisit> report = (event, visit) -> annotate.accept(
+                event, emit(event, detects(collection, event), track.getCollection(), visit, time, latest));
         List<CollectionVisit> after = new ArrayList<>();
         before.forEach((member, visit) -> {
             if (inside.remove(member)) {
@@ -265,7 +263,7 @@ final class GeofenceVisits {
     }
 
     /**
-     * Ends the visits to removed geofences, and emits an exit event for each if the collection detects exits.
+     * Ends the visits to removed geofences, and emits an exit event for each.
      *
      * @param isRemoved tests the entity id of a geofence
      * @param latest the entity's latest fix on any topic name
@@ -280,12 +278,26 @@ final class GeofenceVisits {
         for (CollectionVisit visit : track.getVisits()) {
             if (!isRemoved.test(visit.getGeofence())) {
                 remaining.add(visit);
-            } else if (track.getDetectsExit()) {
-                emit(Event.EXIT, track.getCollection(), visit, timeOfChange(latest), track.getFix())
+            } else {
+                emit(
+                                Event.EXIT,
+                                track.getDetectsExit(),
+                                track.getCollection(),
+                                visit,
+                                timeOfChange(latest),
+                                track.getFix())
                         .put(TrackerEvent.REASON, reason);
             }
         }
         return remaining.size() == track.getVisits().size() ? track : withVisits(track, remaining);
+    }
+
+    /** Ends the visits of a forgotten entity in the history, at the time of its latest fix. */
+    void exitForgotten(CollectionTrack track, StateFix latest) {
+        for (CollectionVisit visit : track.getVisits()) {
+            emit(Event.EXIT, /* isDetected= */ false, track.getCollection(), visit, latest.getTime(), track.getFix())
+                    .put(TrackerEvent.REASON, TrackerEvent.FORGOTTEN);
+        }
     }
 
     private long timeOfChange(StateFix latest) {
@@ -310,7 +322,7 @@ final class GeofenceVisits {
             // The event time is extrapolated from the device's own clock, so that it is consistent with the times of
             // the enter and exit events. An outage delays the event, but does not change its time.
             long time = Math.max(track.getFix().getTime(), visit.getSince()) + remainingDwell(rule, visit);
-            var unused = emit(Event.DWELL, track.getCollection(), visit, time, track.getFix());
+            var unused = emit(Event.DWELL, /* isDetected= */ true, track.getCollection(), visit, time, track.getFix());
             after.add(new CollectionVisit(visit.getGeofence(), visit.getSince(), Visit.DWELT, visit.getProperties()));
         }
         return withVisits(track, after);
@@ -344,14 +356,17 @@ final class GeofenceVisits {
     /**
      * Emits an event, and returns its payload so that the caller can add members. An event is never dated before the
      * start of its visit, although its fix may have been measured before the geofence was created.
+     *
+     * @param isDetected false if the collection does not detect the event, so that only the history gets it
      */
-    private ObjectNode emit(Event event, String collection, CollectionVisit visit, long time, StateFix fix) {
+    private ObjectNode emit(
+            Event event, boolean isDetected, String collection, CollectionVisit visit, long time, StateFix fix) {
         TrackerEvent emitted =
                 TrackerEvent.atGeofence(event, entity, collection, visit, Math.max(time, visit.getSince()), fix);
         if (isReplayed) {
             emitted.payload().put(TrackerEvent.REPLAYED, true);
         }
-        events.add(emitted);
+        events.add(isDetected ? emitted : emitted.onlyForHistory());
         return emitted.payload();
     }
 

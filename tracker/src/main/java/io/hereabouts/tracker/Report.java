@@ -64,7 +64,11 @@ record Report(
 
     /** Returns whether the publication asks the tracker to delete the state of the entity. */
     boolean isForgetRequest() {
-        return topic().equals(TrackerTopics.FORGET);
+        return topic().equals(TrackerTopics.FORGET) || erasesHistory();
+    }
+
+    boolean erasesHistory() {
+        return topic().equals(TrackerTopics.ERASE);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.runtime.kafka.DeadLetters;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -14,6 +15,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.tracker.TrackerMetrics.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -188,8 +190,13 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         } catch (UndecodableException e) {
             return deadLetter(record, DeadLetters.UNDECODABLE, e.getMessage());
         }
+        if (report.erasesHistory()) {
+            store.delete(report.entity(), null);
+            passToRecorder(record, report.publication());
+            return Outcome.FORGOTTEN;
+        }
         if (report.isForgetRequest()) {
-            store.delete(report.entity());
+            store.delete(report.entity(), store.get(report.entity()));
             return Outcome.FORGOTTEN;
         }
         return report.changesState() ? update(record, report) : Outcome.SKIPPED;
@@ -197,11 +204,22 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     private Outcome forgetPrefix(Record<byte[], byte[]> record) {
         try {
-            store.forget(ForgetRequest.decode(record.value(), record.timestamp()));
+            ForgetRequest request = ForgetRequest.decode(record.value(), record.timestamp());
+            store.forget(request);
+            if (request.erasesHistory()) {
+                passToRecorder(record, Framing.decode(record.value(), Publication.class));
+            }
             return Outcome.FORGOTTEN;
         } catch (UndecodableException e) {
             return deadLetter(record, DeadLetters.UNDECODABLE, e.getMessage());
         }
+    }
+
+    /** Writes a request to erase history to the Kafka topic {@code events}, after the events that it erases. */
+    private void passToRecorder(Record<byte[], byte[]> record, Publication request) {
+        Publication copy =
+                Publication.newBuilder(request).setEventTime(record.timestamp()).build();
+        forward(TrackerTopology.EVENTS, new String(record.key(), StandardCharsets.UTF_8), Framing.encode(copy));
     }
 
     private Outcome update(Record<byte[], byte[]> record, Report report) {
@@ -279,13 +297,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         if (!store.put(entity, state, stored == null)) {
             return false;
         }
-        for (TrackerEvent event : track.events()) {
-            forward(
-                    TrackerTopology.EVENTS,
-                    entity,
-                    Framing.encode(event.toPublication(newPublicationId(), config.names())));
-            metrics.event(event);
-        }
+        writeEvents(entity, track.events());
         if (writes) {
             Headers headers = new RecordHeaders();
             UserHeader.write(headers, state.getOwner().equals(EntityQuota.NO_OWNER) ? null : state.getOwner());
@@ -296,6 +308,18 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         }
         scheduleTimers(entity, track);
         return true;
+    }
+
+    private void writeEvents(String entity, List<TrackerEvent> events) {
+        for (TrackerEvent event : events) {
+            forward(
+                    TrackerTopology.EVENTS,
+                    entity,
+                    Framing.encode(event.toPublication(newPublicationId(), config.names())));
+            if (event.isPublished()) {
+                metrics.event(event);
+            }
+        }
     }
 
     /**
@@ -316,7 +340,12 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
                 + HexFormat.of().toHexDigits(random.getLeastSignificantBits());
     }
 
-    private void onDelete(String entity) {
+    private void onDelete(String entity, @Nullable TrackedEntity last) {
+        if (last != null && last.getFix() != null) {
+            GeofenceVisits visits = GeofenceVisits.live(entity, context().currentSystemTimeMs(), new ArrayList<>());
+            last.getTracks().forEach(track -> visits.exitForgotten(track, last.getFix()));
+            writeEvents(entity, visits.events());
+        }
         timers.remove(entity);
         unwritten.remove(entity);
         forward(TrackerTopology.STATE, entity, null);
@@ -394,7 +423,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
                 // A watched member does not expire, because it would join its rule again, and be reported again.
                 if (processed.until() - stored.getLastHeard() >= retentionMillis
                         && !load(entity, stored).isWatchedMember()) {
-                    store.delete(entity);
+                    store.delete(entity, stored);
                 } else {
                     refresh(entity, stored, processed);
                 }

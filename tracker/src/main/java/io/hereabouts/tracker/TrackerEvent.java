@@ -37,6 +37,7 @@ record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix
     static final String CHANGED = "changed";
     static final String REMOVED = "removed";
     static final String STALE = "stale";
+    static final String FORGOTTEN = "forgotten";
 
     /** The member of the payload that is true if a replayed fix has caused the event. */
     static final String REPLAYED = "replayed";
@@ -97,6 +98,16 @@ record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix
     /** Percent-encodes the wildcards, which MQTT forbids in a topic name, and the percent sign itself. */
     private static String escape(String id) {
         return id.replace("%", "%25").replace("+", "%2B").replace("#", "%23");
+    }
+
+    /** Returns this enter or exit with a topic name below {@link TrackerTopics#VISITS}, which nobody receives. */
+    TrackerEvent onlyForHistory() {
+        return new TrackerEvent(
+                name, TrackerTopics.VISITS + topic.substring(TrackerTopics.EVENTS.length()), time, fix, payload);
+    }
+
+    boolean isPublished() {
+        return TrackerTopics.isEvent(topic);
     }
 
     /** Returns the event as a publication at QoS 1 that never expires. A replayed event is marked as such. */

@@ -1,7 +1,11 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -10,6 +14,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.AutoOffsetReset;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.processor.StreamPartitioner;
 import org.apache.kafka.streams.processor.TimestampExtractor;
 import org.apache.kafka.streams.processor.api.ProcessorSupplier;
 import org.apache.kafka.streams.state.Stores;
@@ -32,6 +37,15 @@ final class TrackerTopology {
     private static final String TRACK = "track";
     private static final TimestampExtractor APPEND_TIME = (record, partitionTime) -> Math.max(0, record.timestamp());
 
+    /**
+     * Sends a request to erase by prefix to all partitions, and any other record to the partition of its key. After a
+     * partition expansion, the events of one task can be in any partition.
+     */
+    private static final StreamPartitioner<byte[], byte[]> EVENT_PARTITIONS =
+            (topic, key, value, partitions) -> Keys.isForgetPrefix(key)
+                    ? Optional.of(IntStream.range(0, partitions).boxed().collect(Collectors.toSet()))
+                    : Optional.empty();
+
     private TrackerTopology() {}
 
     static Topology build(TopicCatalogue topics, ProcessorSupplier<byte[], byte[], byte[], byte[]> processor) {
@@ -45,7 +59,7 @@ final class TrackerTopology {
                 .addProcessor(TRACK, processor, PUBLICATIONS)
                 .addStateStore(store, TRACK)
                 .addStateStore(CommitHook.builder(), TRACK)
-                .addSink(EVENTS, topics.events(), out, out, TRACK)
+                .addSink(EVENTS, topics.events(), out, out, EVENT_PARTITIONS, TRACK)
                 .addSink(STATE, topics.state(), out, out, TRACK)
                 .addSink(DEAD_LETTERS, topics.deadLetters(), out, out, TRACK);
     }

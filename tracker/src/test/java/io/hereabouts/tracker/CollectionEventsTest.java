@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateGeofence;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.world.ChangeSet;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CollectionEventsTest {
 
@@ -84,6 +88,66 @@ class CollectionEventsTest {
                 .hasSize(32)
                 .isNotEqualTo(events.get(0).getPublicationId());
         assertThat(payload(events.get(0)).has("initial")).isFalse();
+    }
+
+    @Test
+    void shouldGiveUndetectedEntersAndExitsOnlyToTheRecorder() throws Exception {
+        tracker.useRules(RULES.replace("enter,exit,cross", "cross"));
+        drive(13.4, 52.5);
+        drive(13.41, 52.5);
+        tracker.addSite("site/13", "POINT (13.41 52.5)");
+        tracker.pass(Duration.ofSeconds(1));
+        tracker.useRules(RULES.replace("fleet/#", "other/#"));
+        tracker.pass(Duration.ofSeconds(1));
+
+        assertThat(tracker.eventRecords())
+                .extracting(Publication::getTopic)
+                .containsExactly(
+                        "$hereabouts/visits/customers/enter/site/12", "$hereabouts/visits/customers/exit/site/12",
+                        "$hereabouts/visits/customers/enter/site/13", "$hereabouts/visits/customers/exit/site/13");
+        assertThat(tracker.metrics.find("hereabouts.tracker.events").counters()).allMatch(each -> each.count() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"by id", "by prefix", "expired"})
+    void shouldEndTheRecordedVisitOfAForgottenEntityAtItsLastFix(String how) throws Exception {
+        drive(13.4, 52.5);
+        drive(13.4, 52.5);
+        tracker.events();
+
+        if (how.equals("expired")) {
+            tracker.pass(TrackerDriver.RETENTION.plusDays(1));
+        } else {
+            forget(TrackerTopics.FORGET, how);
+        }
+
+        assertThat(tracker.eventRecords()).singleElement().satisfies(exit -> {
+            assertThat(exit.getTopic()).isEqualTo("$hereabouts/visits/customers/exit/site/12");
+            assertThat(payload(exit).path("since").asText()).isEqualTo("2026-05-04T10:01:00Z");
+            assertThat(payload(exit).path("time").asText()).isEqualTo("2026-05-04T10:02:00Z");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"by id", "by prefix"})
+    void shouldPassOnlyTheRequestToTheRecorderWhenErasing(String how) throws Exception {
+        drive(13.4, 52.5);
+        tracker.events();
+
+        forget(TrackerTopics.ERASE, how);
+
+        assertThat(tracker.eventRecords()).singleElement().satisfies(request -> {
+            assertThat(request.getTopic()).isEqualTo(TrackerTopics.ERASE);
+            assertThat(request.getEventTime()).isEqualTo(tracker.now());
+            assertThat(request.getPayload()).isEqualTo(UTF_8.encode("van/"));
+        });
+        assertThat(tracker.states()).isEmpty();
+    }
+
+    private void forget(String topic, String how) {
+        tracker.pass(Duration.ofHours(1));
+        String key = how.equals("by id") ? "van/7" : new String(Keys.forgetPrefix(), UTF_8);
+        tracker.publish(key, tracker.message(topic, "van/").setEventTime(1));
     }
 
     @Test

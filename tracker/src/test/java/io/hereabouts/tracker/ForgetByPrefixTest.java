@@ -76,10 +76,10 @@ class ForgetByPrefixTest {
 
     @Test
     void shouldMoveAnIncompleteRequestToAllPartitionsOfTheNextGeneration() {
-        ForgetRequest request = new ForgetRequest("gw:1/", 57);
+        ForgetRequest request = new ForgetRequest("gw:1/", 57, /* erasesHistory= */ true);
         byte[] key = request.key().getBytes(UTF_8);
 
-        assertThat(ForgetRequest.ofKey(request.key())).isEqualTo(request);
+        assertThat(ForgetRequest.ofStored(request.key(), request.value())).isEqualTo(request);
         assertThat(StateMigration.partitionsOf(key, false, 3)).containsExactly(0, 1, 2);
         assertThat(StateMigration.partitionsOf(key, true, 3)).isEmpty();
     }

@@ -21,6 +21,7 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.world.ChangeSet;
@@ -314,6 +315,13 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
 
     /** Returns the events since the previous call. */
     List<Publication> events() throws Exception {
+        return eventRecords().stream()
+                .filter(event -> TrackerTopics.isEvent(event.getTopic()))
+                .toList();
+    }
+
+    /** Like {@link #events}, but includes the records that are meant only for the recorder. */
+    List<Publication> eventRecords() throws Exception {
         List<Publication> events = new ArrayList<>();
         for (TestRecord<String, byte[]> record : read(TOPICS.events())) {
             events.add(Framing.decode(record.value(), Publication.class));

@@ -166,7 +166,7 @@ class NamedSubscriptionIT {
         String payload = "{\"event\":\"enter\"}";
 
         try (var tracker = new KafkaPublications(stack.kafka.kafka, stack.kafka.topics)) {
-            for (String each : List.of(TrackerTopics.FORGET, topic, "end")) {
+            for (String each : List.of(TrackerTopics.FORGET, TrackerTopics.ERASE, topic, "end")) {
                 assertThat(tracker.publish("tracker", each, payload, TwoEdges.neighbor(), new Location(2.36, 48.88))
                                 .join())
                         .isTrue();
