@@ -57,6 +57,14 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
 {{- range $name, $value := $values.settings }}
   {{- $_ := set $settings $name (include "hereabouts.text" $value) }}
 {{- end }}
+
+{{- /* SERVICE.NAMESPACE is not allowed, because it is a public domain name in a namespace such as dev or app. */}}
+{{- if eq .component "console" }}
+  {{- $service := print (include "hereabouts.fullname" .) "-console" }}
+  {{- $qualified := printf "%s.%s.svc" $service .Release.Namespace }}
+  {{- $hosts := list $service $qualified (print $qualified ".cluster.local") (get $settings "console.allowed-hosts") }}
+  {{- $_ := set $settings "console.allowed-hosts" (compact $hosts | join ",") }}
+{{- end }}
 {{- toYaml (dict "settings" $settings "secrets" $secrets) }}
 {{- end }}
 

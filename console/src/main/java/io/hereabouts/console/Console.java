@@ -4,8 +4,8 @@ import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.ApiDefinition;
 import io.hereabouts.console.http.JavalinServer;
 import io.hereabouts.console.http.Logins;
+import io.hereabouts.console.http.OriginPolicy;
 import io.hereabouts.console.http.Routes;
-import io.hereabouts.console.http.SameOrigin;
 import io.hereabouts.console.live.LiveApi;
 import io.hereabouts.console.live.ResolveApi;
 import io.hereabouts.console.ogc.OgcApi;
@@ -65,7 +65,8 @@ public final class Console implements AutoCloseable, HealthCheck {
             RecentEvents events = started.add(RecentEvents.follow(config.kafka(), config.topics()));
             PositionSource positions = entity -> state.position(entity, config.positionMaxAge());
             this.server = JavalinServer.start(config.host(), config.port(), metrics, javalin -> {
-                javalin.before(new SameOrigin(config));
+                OriginPolicy origins = new OriginPolicy(config);
+                javalin.before(origins);
                 logins.addTo(javalin);
                 Routes routes = new Routes(javalin, logins);
                 routes.enforce("/api", new ApiDefinition(Console.class));
@@ -85,7 +86,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                         .addTo(routes);
                 new LiveApi(config, live, logins, indexed).addTo(routes);
                 new StateApi(state, world, positions, config.descriptors()).addTo(routes);
-                new OgcApi(config.url(), indexed, state).addTo(routes);
+                new OgcApi(origins, indexed, state).addTo(routes);
                 new OverviewApi(state, events, world).addTo(routes);
 
                 started.add(new OperationsApi(config, world, positions)).addTo(routes);

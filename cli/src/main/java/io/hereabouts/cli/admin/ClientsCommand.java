@@ -2,8 +2,8 @@ package io.hereabouts.cli.admin;
 
 import io.hereabouts.edgeapi.admin.ClientInfo;
 import io.hereabouts.edgeapi.admin.Edges;
-import io.hereabouts.edgeapi.admin.Paging;
 import io.hereabouts.edgeapi.admin.SubscriptionInfo;
+import io.hereabouts.runtime.http.Paging;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,12 +143,13 @@ public final class ClientsCommand {
     private static <T> Edges.Listing<T> allPages(Function<Paging, Edges.Listing<T>> pages) {
         List<T> items = new ArrayList<>();
         Map<String, String> unreachable = new TreeMap<>();
-        Edges.Listing<T> page;
-        do {
-            page = pages.apply(new Paging(items.size(), Paging.MAX_LIMIT));
+        String next = Paging.Cursor.START.toString();
+        while (next != null) {
+            Edges.Listing<T> page = pages.apply(new Paging(Paging.Cursor.parse(next), Paging.MAX_LIMIT));
             items.addAll(page.items());
             unreachable.putAll(page.unreachable());
-        } while (!page.items().isEmpty() && items.size() < page.total());
-        return new Edges.Listing<>(items.size(), items, unreachable);
+            next = page.next();
+        }
+        return new Edges.Listing<>(items.size(), items, null, unreachable);
     }
 }

@@ -37,6 +37,8 @@ public record ConsoleConfig(
         String host,
         int port,
         Optional<URI> url,
+        List<String> allowedHosts,
+        List<String> allowedOrigins,
         URI edge,
         Optional<TrustManagerFactory> trust,
         Optional<String> backgroundTiles,
@@ -69,6 +71,13 @@ public record ConsoleConfig(
                 console.host(),
                 console.port(),
                 problems.collect(() -> console.url().map(text -> origin("console.url", text, "http"))),
+                problems.collect(() -> console.allowedHosts().orElse(List.of()).stream()
+                        .map(text -> hostName(text.strip()))
+                        .toList()),
+                problems.collect(() -> console.allowedOrigins().orElse(List.of()).stream()
+                        .map(text -> origin("console.allowed-origins", text.strip(), "http")
+                                .toString())
+                        .toList()),
                 problems.collect(() ->
                         console.edge().map(ConsoleConfig::edge).orElseGet(() -> listener(settings.mqtt(), mqttPorts))),
                 problems.collect(() -> console.cafile().map(file -> PemFiles.trust("console.cafile", file))),
@@ -116,6 +125,14 @@ public record ConsoleConfig(
         return port;
     }
 
+    private static String hostName(String text) {
+        if (!text.matches("[\\w.-]+")) {
+            throw new IllegalArgumentException(
+                    "console.allowed-hosts: expected host names without scheme, port and wildcard, such as console");
+        }
+        return text.toLowerCase(Locale.ROOT);
+    }
+
     private static URI listener(StackSettings.Mqtt mqtt, Map<MqttListener, Integer> ports) {
         MqttListener first = Collections.min(mqtt.listeners());
         String host = "://" + reachable(mqtt.host()) + ":";
@@ -141,7 +158,7 @@ public record ConsoleConfig(
      * case, and without the default port of HTTP or HTTPS.
      */
     private static URI origin(String key, String text, String scheme) {
-        String wrong = "%s: expected %s://host[:port] or %ss://host[:port], without user and path"
+        String wrong = "%s: expected %s://host[:port] or %ss://host[:port], without user, path and wildcard"
                 .formatted(key, scheme, scheme);
         try {
             URI url = new URI(text.toLowerCase(Locale.ROOT)

@@ -26,7 +26,7 @@ public final class Gzip {
      * compressed body. Javalin's own compression is turned off for this response in either case.
      */
     public static boolean negotiate(Context http) {
-        http.header("Vary", "Accept-Encoding").disableCompression();
+        http.disableCompression().res().addHeader("Vary", "Accept-Encoding");
         boolean accepted = String.valueOf(http.header("Accept-Encoding")).contains("gzip");
         if (accepted) {
             http.header("Content-Encoding", "gzip");

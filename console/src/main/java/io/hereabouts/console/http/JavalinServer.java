@@ -1,15 +1,17 @@
 package io.hereabouts.console.http;
 
+import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.ops.AddressAdvice;
 import io.javalin.Javalin;
 import io.javalin.config.RoutesConfig;
 import io.javalin.json.JavalinJackson;
 import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
@@ -19,10 +21,13 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs Javalin, which routes the console's requests, as a servlet in an {@link HttpServer}. Stateless. */
 public final class JavalinServer {
 
+    private static final Logger LOG = LoggerFactory.getLogger(JavalinServer.class);
     private static final HttpServer.Limits LIMITS = new HttpServer.Limits(250, 64 << 10, Request.MAX_BODY_BYTES);
 
     private JavalinServer() {}
@@ -40,6 +45,7 @@ public final class JavalinServer {
             config.requestLogger.http((http, millis) -> metrics.counter(
                             "hereabouts.console.requests", "status", String.valueOf(http.statusCode()))
                     .increment());
+            config.router.javaLangErrorHandler(JavalinServer::fail);
             addRoutes.accept(config.routes);
         });
         var servlets = new ServletContextHandler();
@@ -52,16 +58,27 @@ public final class JavalinServer {
         }
     }
 
+    /** Passes an error such as {@link OutOfMemoryError} on to {@link #refuse}. Javalin would send an empty body. */
+    private static void fail(HttpServletResponse response, Error error) {
+        LOG.error("Failed to answer a request", error);
+        try {
+            response.sendError(500, Routes.INTERNAL_ERROR);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /**
-     * Answers with <code>{"error": "…"}</code> when Jetty refuses a request before it reaches a route, for example
+     * Answers with an {@link ErrorBody} when Jetty refuses a request before it reaches a route, for example
      * because its path is not UTF-8.
      */
     private static boolean refuse(org.eclipse.jetty.server.Request request, Response response, Callback callback)
             throws IOException {
         String error = Objects.toString(
                 request.getAttribute(ErrorHandler.ERROR_MESSAGE), HttpStatus.getMessage(response.getStatus()));
+        var body = new ErrorBody(error, ErrorCode.of(response.getStatus()), null);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
-        response.write(true, ByteBuffer.wrap(Request.JSON.writeValueAsBytes(Map.of("error", error))), callback);
+        response.write(true, ByteBuffer.wrap(Request.JSON.writeValueAsBytes(body)), callback);
         return true;
     }
 }

@@ -156,8 +156,12 @@ public final class Logins {
                         .formatted(cookieName(http), value, age.toSeconds(), secure ? "; Secure" : ""));
     }
 
+    /**
+     * Returns the login cookie, or an empty string. The cookie does not count for a page of another origin. Browsers
+     * send it in spite of {@code SameSite} if that page is on another port or subdomain.
+     */
     private static String cookie(Context http) {
-        return Objects.requireNonNullElse(http.cookie(cookieName(http)), "");
+        return OriginPolicy.isCrossOrigin(http) ? "" : Objects.requireNonNullElse(http.cookie(cookieName(http)), "");
     }
 
     /**

@@ -19,6 +19,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.mqtt.MqttStrings;
@@ -92,6 +93,11 @@ public final class Request {
     /** Returns all query parameters by name. {@link ApiDefinition} has already rejected any unknown parameter. */
     public Map<String, String> parameters() {
         return ApiDefinition.parameters(http);
+    }
+
+    /** Parses the query parameters {@code after} and {@code limit} of a list. */
+    public Paging paging() {
+        return Paging.parse(parameters());
     }
 
     /** Parses all values of a repeatable query parameter as categories. */

@@ -1,8 +1,8 @@
 package io.hereabouts.console.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.world.UnresolvableException;
@@ -27,6 +27,8 @@ public final class Routes {
 
     /** The path of the fallback route, which matches every request that no other route matches. */
     public static final String ANY_PATH = "/*";
+
+    static final String INTERNAL_ERROR = "internal error, see the console's log";
 
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
 
@@ -55,22 +57,25 @@ public final class Routes {
     public Routes(RoutesConfig routes, Logins logins) {
         this.routes = routes;
         this.logins = logins;
-        routes.exception(HttpStatusException.class, (e, http) -> refuse(http, e.status(), e.getMessage(), null));
-        routes.exception(HttpResponseException.class, (e, http) -> refuse(http, e.getStatus(), e.getMessage(), null));
-        routes.exception(InvalidDescriptorException.class, (e, http) -> refuse(http, 400, e.getMessage(), e.path()));
         routes.exception(
-                UnresolvableException.class,
-                (e, http) -> refuse(
-                        http,
-                        e.reason() == UnresolvableException.Reason.UNAVAILABLE ? 503 : 422,
-                        e.getMessage(),
-                        e.path()));
-        routes.exception(TooLargeException.class, (e, http) -> refuse(http, 422, e.getMessage(), null));
-        routes.exception(WorldUnavailableException.class, (e, http) -> refuse(http, 503, e.getMessage(), null));
-        routes.exception(KafkaException.class, (e, http) -> refuse(http, 503, "Kafka: " + e.getMessage(), null));
+                HttpStatusException.class, (e, http) -> refuse(http, e.status(), e.code(), e.getMessage(), null));
+        routes.exception(HttpResponseException.class, (e, http) -> refuse(http, e.getStatus(), e.getMessage()));
+        routes.exception(
+                InvalidDescriptorException.class,
+                (e, http) -> refuse(http, 400, ErrorCode.INVALID_DESCRIPTOR, e.getMessage(), e.path()));
+        routes.exception(UnresolvableException.class, (e, http) -> {
+            ErrorCode code = e.reason() == UnresolvableException.Reason.UNAVAILABLE
+                    ? ErrorCode.UNAVAILABLE
+                    : ErrorCode.UNRESOLVABLE;
+            refuse(http, code.status(), code, e.getMessage(), e.path());
+        });
+        routes.exception(
+                TooLargeException.class, (e, http) -> refuse(http, 422, ErrorCode.UNRESOLVABLE, e.getMessage(), null));
+        routes.exception(WorldUnavailableException.class, (e, http) -> refuse(http, 503, e.getMessage()));
+        routes.exception(KafkaException.class, (e, http) -> refuse(http, 503, "Kafka: " + e.getMessage()));
         routes.exception(Exception.class, (e, http) -> {
             LOG.error("Failed to answer {} {}", http.method(), http.path(), e);
-            refuse(http, 500, "internal error, see the console's log", null);
+            refuse(http, 500, INTERNAL_ERROR);
         });
     }
 
@@ -129,14 +134,18 @@ public final class Routes {
         routes.head(path, handler);
     }
 
-    private static void refuse(Context http, int status, @Nullable String error, @Nullable String path) {
+    private static void refuse(Context http, int status, @Nullable String error) {
+        refuse(http, status, ErrorCode.of(status), error, null);
+    }
+
+    private static void refuse(
+            Context http, int status, ErrorCode code, @Nullable String error, @Nullable String path) {
         if (status == 401) {
             // A challenge for Basic makes a GIS tool ask for a password. The page's own API must not send it,
             // because the browser would open a dialog.
             String basic = http.path().startsWith("/api") ? "" : "Basic realm=\"hereabouts\", charset=\"UTF-8\", ";
             http.header("WWW-Authenticate", basic + "Bearer realm=\"hereabouts\"");
         }
-        ObjectNode body = Request.JSON.createObjectNode().put("error", error);
-        http.status(status).json(path == null ? body : body.put("path", path));
+        http.status(status).json(new ErrorBody(String.valueOf(error), code, path));
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.console.ogc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.console.http.ApiDefinition;
+import io.hereabouts.console.http.OriginPolicy;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.ogc.Documents.Document;
@@ -13,7 +14,6 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.world.WorldUnavailableException;
 import io.javalin.http.HandlerType;
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ public final class OgcApi {
 
     private record Categories(SortedMap<String, FeatureCollection> byId) {}
 
-    private final Optional<URI> publicUrl;
+    private final OriginPolicy origins;
     private final IndexedWorld world;
     private final StateCollection state;
     private final ApiDefinition definition = new ApiDefinition(OgcApi.class);
@@ -47,8 +47,8 @@ public final class OgcApi {
      */
     private final Shares readers = new Shares("requests to " + ROOT, 4, Duration.ofSeconds(30));
 
-    public OgcApi(Optional<URI> publicUrl, IndexedWorld world, LatestState state) {
-        this.publicUrl = publicUrl;
+    public OgcApi(OriginPolicy origins, IndexedWorld world, LatestState state) {
+        this.origins = origins;
         this.world = world;
         this.state = new StateCollection(state);
     }
@@ -79,10 +79,7 @@ public final class OgcApi {
             if (!format.equals("json") && !format.equals("geojson")) {
                 throw new HttpStatusException(400, "f: is '" + format + "', expected json or geojson");
             }
-            // SameOrigin has checked that the header Host names this console.
-            String origin = publicUrl
-                    .map(URI::toString)
-                    .orElseGet(() -> "http://" + request.http().host());
+            String origin = origins.baseOfLinks(request.http());
             Shares.Permit permit = readers.acquire(request.caller().owner());
             try (permit) {
                 Document document = resource.read(new Documents(origin + ROOT), request);

@@ -16,12 +16,14 @@ import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.rules.guess.Preview;
 import io.hereabouts.rules.guess.RuleGuess;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class DevicesApi {
 
     private static final int MAX_RULE_CHARACTERS = 16 << 10;
+
+    private record Guesses(List<RuleGuess> guesses, @Nullable String next, Set<String> unreachable) {}
 
     private record Trial(@Nullable JsonNode rule, @Nullable Given message) {}
 
@@ -61,13 +65,10 @@ final class DevicesApi {
         routes.add(POST, "/api/devices/preview", ADMINISTER, Routes.limited(previews, this::preview));
     }
 
-    private Object unrecognized(Request request) {
+    private Guesses unrecognized(Request request) {
         Edges.Listing<Unrecognized> messages = edges.apply(request).unrecognized();
-        return Map.of(
-                "guesses",
-                RuleGuess.of(messages.items()),
-                "unreachable",
-                messages.unreachable().keySet());
+        Page<RuleGuess> page = request.paging().pageOfRanking(RuleGuess.of(messages.items()), Request.JSON);
+        return new Guesses(page.items(), page.next(), messages.unreachable().keySet());
     }
 
     private Preview preview(Request request) {

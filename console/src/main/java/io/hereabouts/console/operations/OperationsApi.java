@@ -15,8 +15,8 @@ import io.hereabouts.edgeapi.admin.Disclosure;
 import io.hereabouts.edgeapi.admin.EdgeClient;
 import io.hereabouts.edgeapi.admin.EdgeSummary;
 import io.hereabouts.edgeapi.admin.Edges;
-import io.hereabouts.edgeapi.admin.Paging;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.TopicFollower;
@@ -45,6 +45,8 @@ public final class OperationsApi implements AutoCloseable {
             @Nullable String payload,
             @Nullable String publisher) {}
 
+    private record EdgeList(List<EdgeSummary> edges, List<EdgeSummary.Field> fieldEdges, @Nullable String next) {}
+
     private final Explainer explainer;
     private final TopicFollower leases;
 
@@ -69,23 +71,16 @@ public final class OperationsApi implements AutoCloseable {
     }
 
     public void addTo(Routes routes) {
-        routes.add(GET, "/api/edges", ADMINISTER, request -> {
-            List<EdgeSummary> all = edges(request).summaries();
-            return Map.of(
-                    "edges",
-                    all,
-                    "fieldEdges",
-                    all.stream().flatMap(edge -> edge.fieldEdges().stream()).toList());
-        });
+        routes.add(GET, "/api/edges", ADMINISTER, this::listEdges);
         routes.add(
                 GET,
                 "/api/clients",
                 ADMINISTER,
-                request -> page("clients", edges(request).clients(request.query("q"), paging(request))));
+                request -> page("clients", edges(request).clients(request.query("q"), request.paging())));
         routes.add(GET, "/api/subscriptions", ADMINISTER, request -> {
             String client = request.query("client");
             return page(
-                    "subscriptions", edges(request).subscriptions(client.isEmpty() ? null : client, paging(request)));
+                    "subscriptions", edges(request).subscriptions(client.isEmpty() ? null : client, request.paging()));
         });
         routes.add(GET, "/api/clients/{id}", ADMINISTER, request -> edges(request)
                 .diagnose(request.http().pathParam("id"), Map.of())
@@ -106,13 +101,24 @@ public final class OperationsApi implements AutoCloseable {
         return new Edges(edges, request.authorization());
     }
 
-    private static Paging paging(Request request) {
-        return Paging.parse(request.http().queryParam("offset"), request.http().queryParam("limit"));
+    private EdgeList listEdges(Request request) {
+        Page<EdgeSummary> page =
+                request.paging().page(edges(request).summaries().stream(), EdgeSummary::id, edge -> edge, Request.JSON);
+        return new EdgeList(
+                page.items(),
+                page.items().stream()
+                        .flatMap(edge -> edge.fieldEdges().stream())
+                        .toList(),
+                page.next());
     }
 
     private static Object page(String name, Edges.Listing<?> listing) {
-        return Map.of(
-                "total", listing.total(), "unreachable", listing.unreachable().keySet(), name, listing.items());
+        return Request.JSON
+                .createObjectNode()
+                .put("total", listing.total())
+                .putPOJO("unreachable", listing.unreachable().keySet())
+                .putPOJO(name, listing.items())
+                .put("next", listing.next());
     }
 
     private Object explain(Request request) throws InterruptedException {

@@ -1,9 +1,12 @@
 package io.hereabouts.console.operations;
 
 import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Paging;
+import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -27,6 +30,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoint {@code /api/routers}, which reports the partitions and the lag of each router. The data comes from the
@@ -43,7 +47,7 @@ public final class RoutersApi implements AutoCloseable {
         }
     }
 
-    private record Group(String state, long lag, long routed, Collection<Router> routers) {}
+    private record Group(String state, long lag, long routed, List<Router> routers, @Nullable String next) {}
 
     private final ConsoleConfig config;
     private final Admin admin;
@@ -56,16 +60,18 @@ public final class RoutersApi implements AutoCloseable {
     public void addTo(Routes routes) {
         routes.add(HandlerType.GET, "/api/routers", Permission.ADMINISTER, request -> {
             try {
-                return describe(config.topics()
-                        .at(GenerationsTopic.read(config.kafka(), config.topics(), TIMEOUT)
-                                .published()));
+                return describe(
+                        request.paging(),
+                        config.topics()
+                                .at(GenerationsTopic.read(config.kafka(), config.topics(), TIMEOUT)
+                                        .published()));
             } catch (ExecutionException | TimeoutException e) {
                 throw new HttpStatusException(503, "Kafka: " + e.getMessage());
             }
         });
     }
 
-    private Group describe(TopicCatalogue topics) throws ExecutionException, InterruptedException {
+    private Group describe(Paging paging, TopicCatalogue topics) throws ExecutionException, InterruptedException {
         var committed = admin.listConsumerGroupOffsets(topics.routerGroup())
                 .partitionsToOffsetAndMetadata()
                 .get();
@@ -97,11 +103,14 @@ public final class RoutersApi implements AutoCloseable {
                     new Router(id, thread.host().replaceFirst(".*/", ""), own.size(), sum(own)),
                     Router::plus);
         }
+        Page<Router> page =
+                paging.page(routers.entrySet().stream(), Map.Entry::getKey, Map.Entry::getValue, Request.JSON);
         return new Group(
                 group.map(found -> found.groupState().toString()).orElse("Empty"),
                 sum(lags.values()),
                 routed,
-                routers.values());
+                page.items(),
+                page.next());
     }
 
     /**

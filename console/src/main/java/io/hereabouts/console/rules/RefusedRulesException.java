@@ -1,5 +1,6 @@
 package io.hereabouts.console.rules;
 
+import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -30,20 +31,20 @@ final class RefusedRulesException extends Exception {
         }
     }
 
-    record Body(String error, List<Problem> problems) {}
+    record Body(String error, ErrorCode code, List<Problem> problems) {}
 
-    private final int status;
+    private final ErrorCode code;
     private final transient List<Problem> problems;
 
-    RefusedRulesException(int status, List<Problem> problems) {
+    RefusedRulesException(ErrorCode code, List<Problem> problems) {
         super(null, null, false, false);
-        this.status = status;
+        this.code = code;
         this.problems = problems;
     }
 
     static RefusedRulesException invalid(InvalidDocumentException cause) {
         return new RefusedRulesException(
-                400,
+                ErrorCode.INVALID_RULES,
                 cause.problems().stream()
                         .limit(MAX_PROBLEMS)
                         .map(Problem::parse)
@@ -53,16 +54,16 @@ final class RefusedRulesException extends Exception {
     /** Returns the same problems for a request whose body is not the document to which the lines refer. */
     RefusedRulesException withoutLines() {
         return new RefusedRulesException(
-                status,
+                code,
                 problems.stream().map(each -> new Problem(null, each.reason())).toList());
     }
 
     int status() {
-        return status;
+        return code.status();
     }
 
     Body body() {
         String all = problems.stream().map(Problem::toString).collect(Collectors.joining("\n  "));
-        return new Body(problems.size() == 1 ? all : problems.size() + " problems:\n  " + all, problems);
+        return new Body(problems.size() == 1 ? all : problems.size() + " problems:\n  " + all, code, problems);
     }
 }

@@ -24,7 +24,9 @@ import io.hereabouts.rules.store.RulesStatus.Follower;
 import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.rules.store.RulesVersion;
 import io.hereabouts.rules.webhook.WebhookStatus;
+import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
@@ -35,10 +37,11 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +84,8 @@ public final class RulesApi implements AutoCloseable {
         String apply(RulesVersion newest) throws RefusedRulesException;
     }
 
+    private record Versions(List<Version> versions, @Nullable String next) {}
+
     private final ConsoleConfig config;
     private final RuleCosts costs;
     private final RulesStore store;
@@ -103,15 +108,7 @@ public final class RulesApi implements AutoCloseable {
 
     public void addTo(Routes routes) {
         routes.add(GET, "/api/rules", ADMINISTER, Routes.limited(reads, this::get));
-        routes.add(
-                GET,
-                "/api/rules/versions",
-                ADMINISTER,
-                Routes.limited(
-                        reads,
-                        request -> Map.of(
-                                "versions",
-                                store.versions().stream().map(Version::of).toList())));
+        routes.add(GET, "/api/rules/versions", ADMINISTER, Routes.limited(reads, this::versions));
         routes.add(GET, "/api/rules/status", ADMINISTER, Routes.limited(reads, request -> status()));
         // An editor that validates a file cannot log in.
         routes.addSelfAuthorizing(GET, "/api/rules/schema", request -> schema);
@@ -138,7 +135,7 @@ public final class RulesApi implements AutoCloseable {
         RulesVersion version = request.query("version").isEmpty()
                 ? store.newest()
                 : kept(request.query("version", 0, Integer.MAX_VALUE));
-        request.http().header("ETag", tagOf(version)).header("Vary", "Accept");
+        request.http().header("ETag", tagOf(version)).res().addHeader("Vary", "Accept");
         String accept = Objects.requireNonNullElse(request.http().header("Accept"), "");
         if (accept.contains("application/json") && !accept.contains("yaml")) {
             return textOf(version).json();
@@ -149,6 +146,12 @@ public final class RulesApi implements AutoCloseable {
                 .outputStream()
                 .write(version.text().getBytes(UTF_8));
         return null;
+    }
+
+    private Versions versions(Request request) {
+        Function<RulesVersion, String> newestFirst = each -> HexFormat.of().toHexDigits(Long.MAX_VALUE - each.number());
+        Page<Version> page = request.paging().page(store.versions().stream(), newestFirst, Version::of, Request.JSON);
+        return new Versions(page.items(), page.next());
     }
 
     private RulesVersion kept(int number) {
@@ -225,7 +228,8 @@ public final class RulesApi implements AutoCloseable {
         boolean isDryRun = isDryRun(request);
         if (config.rulesFile().isPresent() && !isDryRun) {
             throw new HttpStatusException(
-                    409, "the file " + config.rulesFile().get() + " owns the rules (rules.file); edit that file");
+                    ErrorCode.RULES_READ_ONLY,
+                    "the file " + config.rulesFile().get() + " owns the rules (rules.file); edit that file");
         }
         Applied applied = changes.call(request.caller().owner(), () -> store(request, description, edit, isDryRun));
         request.http().header("ETag", "\"" + applied.version() + "\"");
@@ -270,7 +274,8 @@ public final class RulesApi implements AutoCloseable {
                 int line = RulesText.of(text)
                         .lineOf(costly.get().key(), costly.get().name());
                 throw new RefusedRulesException(
-                        422, List.of(new Problem(line, costly.get().toString())));
+                        ErrorCode.RULES_TOO_COSTLY,
+                        List.of(new Problem(line, costly.get().toString())));
             }
         } catch (InvalidDocumentException e) {
             throw RefusedRulesException.invalid(e);

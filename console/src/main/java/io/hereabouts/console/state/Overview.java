@@ -10,6 +10,7 @@ import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.http.AnswerBudget;
+import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.StatePayload;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for the content of the console's start view: counts, the beginning of the list of entities, and the markers
+ * A request for the content of the console's start view: counts, a page of the list of entities, and the markers
  * on the map. Answering it scans the whole {@link StateTable}, but the size of the response does not depend on the
  * number of entities.
  *
@@ -33,14 +34,14 @@ import org.jspecify.annotations.Nullable;
  * @param onlySilent whether to include only the entities that the tracker has reported as silent
  * @param viewport the visible part of the map. If null, the response has no markers, but the bounding box of the
  *     largest cluster of entities.
- * @param limit the maximum number of entities in the list
+ * @param paging the requested page of the list
  * @param hasNames whether the user may see and search the names that entities have in the world model
  */
 record Overview(
         @Nullable Predicate<String> search,
         boolean onlySilent,
         @Nullable BoundingBox viewport,
-        int limit,
+        Paging paging,
         boolean hasNames) {
 
     /** The budget for the entities with details in the list, and also for those in the markers. */
@@ -84,10 +85,12 @@ record Overview(
                 continue;
             }
             matches++;
-            if (listed.size() < limit || (limit > 0 && LIST_ORDER.compare(row, listed.last()) < 0)) {
+            // One more entity than the limit is kept, because the next page begins there.
+            if ((listed.size() <= paging.limit() || LIST_ORDER.compare(row, listed.last()) < 0)
+                    && !isOnEarlierPage(row)) {
                 listed.add(row);
             }
-            if (listed.size() > limit) {
+            if (listed.size() > paging.limit() + 1) {
                 listed.pollLast();
             }
             if (row.hasPlace() && (viewport == null || viewport.contains(row.centre()))) {
@@ -98,13 +101,27 @@ record Overview(
                 .objectNode()
                 .put("entities", entities)
                 .put("silent", silent)
-                .put("matches", matches);
-        write(listed.stream().map(Markers.Marker::of).toList(), answer.putArray("list"));
+                .put("matches", matches)
+                .put(
+                        "next",
+                        listed.size() > paging.limit()
+                                ? new Paging.Cursor(sortKey(listed.last()), 0).toString()
+                                : null);
+        write(listed.stream().limit(paging.limit()).map(Markers.Marker::of).toList(), answer.putArray("list"));
         write(viewport == null ? List.of() : Markers.of(visible, viewport), answer.putArray("markers"));
         if (viewport == null) {
             answer.putPOJO("densest", densest(visible));
         }
         return answer;
+    }
+
+    private boolean isOnEarlierPage(StateRow row) {
+        return compareWithNumbers(sortKey(row), paging.after().key()) < 0;
+    }
+
+    /** Returns a key that {@link #compareWithNumbers} puts in {@link #LIST_ORDER}. */
+    private static String sortKey(StateRow row) {
+        return (row.hasFix() ? "a" : "b") + row.id();
     }
 
     private static @Nullable List<Double> densest(List<StateRow> rows) {

@@ -100,7 +100,7 @@ public final class OverviewApi {
                 request.query("q").isBlank() ? null : search(request),
                 silent.equals("true"),
                 bbox.isEmpty() ? null : Request.parsed("bbox", () -> BoundingBox.parse(bbox)),
-                request.query("limit", DEFAULT_LIMIT, MAX_LIMIT),
+                request.paging(),
                 request.caller().may(Permission.READ_WORLD));
         return state.overview(overview);
     }

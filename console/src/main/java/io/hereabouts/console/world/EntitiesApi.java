@@ -10,6 +10,8 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Paging;
+import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.WorldModel;
@@ -17,7 +19,6 @@ import io.hereabouts.world.WorldStatistics;
 import io.hereabouts.world.WorldUnavailableException;
 import io.javalin.http.HandlerType;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,6 @@ public final class EntitiesApi {
 
     private static final String ENTITY = "/api/entities/<id>";
     private static final int DEFAULT_LIMIT = 20;
-    private static final int MAX_LIMIT = 1_000;
     private static final int MAX_TEXT = 256;
     private static final int MAX_RADIUS = 10_000;
 
@@ -44,7 +44,7 @@ public final class EntitiesApi {
 
     private record Count(String name, long count) {}
 
-    private record Matches(int total, List<Match> entities) {}
+    private record Matches(int total, List<Match> entities, @Nullable String next) {}
 
     /**
      * An entity in the result of a text search.
@@ -54,9 +54,9 @@ public final class EntitiesApi {
      */
     private record Match(String id, List<String> categories, @Nullable String name, @Nullable String matched) {}
 
-    private record Found(int total, List<Surroundings.Hit> entities) {}
+    private record Found(int total, List<Surroundings.Hit> entities, @Nullable String next) {}
 
-    private record Places(List<Clusters.Cluster> clusters) {}
+    private record Places(List<Clusters.Cluster> clusters, @Nullable String next) {}
 
     private final WorldModel world;
     private final IndexedWorld indexed;
@@ -112,25 +112,25 @@ public final class EntitiesApi {
 
     private Matches search(Request request) throws WorldUnavailableException {
         String text = searchText(request);
-        int offset = request.query("offset", 0, Integer.MAX_VALUE);
-        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        Paging paging = Paging.parse(request.parameters(), DEFAULT_LIMIT);
         WorldIndex index = indexed.recent();
-        Collection<PhysicalEntity> found =
-                text.isBlank() ? index.entities() : index.search().find(text);
-        return new Matches(
-                found.size(),
-                AnswerBudget.ofPage(Request.JSON)
-                        .take(found.stream()
-                                .skip(offset)
-                                .limit(limit)
-                                .map(each -> new Match(
-                                        each.id().value(),
-                                        each.categories().stream()
-                                                .map(Category::path)
-                                                .toList(),
-                                        WorldIndex.name(each),
-                                        EntitySearch.matchingProperty(each, text)
-                                                .orElse(null)))));
+        if (text.isBlank()) {
+            Page<Match> page = paging.page(
+                    index.entities().stream(), each -> each.id().value(), each -> match(each, text), Request.JSON);
+            return new Matches(index.entities().size(), page.items(), page.next());
+        }
+        List<EntitySearch.Result> found = index.search().find(text);
+        Page<Match> page = paging.page(
+                found.stream(), EntitySearch.Result::sortKey, each -> match(each.entity(), text), Request.JSON);
+        return new Matches(found.size(), page.items(), page.next());
+    }
+
+    private static Match match(PhysicalEntity entity, String text) {
+        return new Match(
+                entity.id().value(),
+                entity.categories().stream().map(Category::path).toList(),
+                WorldIndex.name(entity),
+                EntitySearch.matchingProperty(entity, text).orElse(null));
     }
 
     /**
@@ -148,10 +148,11 @@ public final class EntitiesApi {
     private Found at(Request request) throws WorldUnavailableException {
         Map<String, String> given = request.parameters();
         Coordinate position = new Coordinate(degrees("lon", given, 180), degrees("lat", given, 90));
-        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        Paging paging = Paging.parse(given, DEFAULT_LIMIT);
         List<Surroundings.Hit> hits = new Surroundings(position, request.query("radius", 0, MAX_RADIUS))
                 .in(indexed.recent(), request.categories("hide"));
-        return new Found(hits.size(), hits.subList(0, Math.min(limit, hits.size())));
+        Page<Surroundings.Hit> page = paging.pageOfRanking(hits, Request.JSON);
+        return new Found(hits.size(), page.items(), page.next());
     }
 
     private static double degrees(String name, Map<String, String> parameters, int max) {
@@ -166,11 +167,13 @@ public final class EntitiesApi {
     private Places clusters(Request request) throws WorldUnavailableException {
         Optional<Category> category = Optional.ofNullable(request.parameters().get("category"))
                 .map(path -> Request.parsed("category", () -> Category.of(path)));
-        return new Places(Clusters.of(indexed.recent().entities().stream()
+        List<Clusters.Cluster> clusters = Clusters.of(indexed.recent().entities().stream()
                 .filter(entity ->
                         entity.hasGeometry() && category.map(entity::isA).orElse(true))
                 .map(entity -> entity.geometry().getEnvelopeInternal())
-                .toList()));
+                .toList());
+        Page<Clusters.Cluster> page = request.paging().pageOfRanking(clusters, Request.JSON);
+        return new Places(page.items(), page.next());
     }
 
     private Feature put(Request request) throws WorldUnavailableException, InterruptedException {

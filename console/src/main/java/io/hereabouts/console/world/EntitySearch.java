@@ -28,13 +28,23 @@ public final class EntitySearch {
             'ß', "ss", 'æ', "ae", 'œ', "oe", 'ø', "o", 'ł', "l", 'đ', "d", 'ð', "d", 'þ', "th", 'ı', "i", 'ς', "σ");
 
     /** The quality of a match, from best to worst. */
-    private enum Rank {
+    enum Rank {
         EQUAL_ID,
         EQUAL_NAME,
         START_OF_WORDS,
         PART_OF_NAME,
         OTHER_TEXT,
         NONE
+    }
+
+    /** An entity that a search has found. */
+    record Result(PhysicalEntity entity, Rank rank) {
+
+        /** Returns a key that ascends along the results of a search, if the index got its entities sorted by id. */
+        @SuppressWarnings("EnumOrdinal") // The order of the ranks is their meaning.
+        String sortKey() {
+            return rank.ordinal() + " " + (2 - entity.geometry().getDimension()) + " " + entity.id();
+        }
     }
 
     /**
@@ -127,13 +137,13 @@ public final class EntitySearch {
      * Returns the entities that contain every word of the text. They are sorted by {@link Rank}, and within a rank as
      * areas, lines and points.
      */
-    List<PhysicalEntity> find(String text) {
+    List<Result> find(String text) {
         Query query = new Query(text);
-        SortedMap<Rank, List<PhysicalEntity>> byRank = new TreeMap<>();
+        SortedMap<Rank, List<Result>> byRank = new TreeMap<>();
         for (Entry entry : entries) {
             Rank rank = query.rank(entry);
             if (rank != Rank.NONE) {
-                byRank.computeIfAbsent(rank, unused -> new ArrayList<>()).add(entry.entity());
+                byRank.computeIfAbsent(rank, unused -> new ArrayList<>()).add(new Result(entry.entity(), rank));
             }
         }
         return byRank.values().stream().flatMap(List::stream).toList();

@@ -17,8 +17,13 @@ import { whyNotForm } from './why.js';
  */
 
 const PAGE = 25;
+const ALL = { limit: 1000 };
 
-let offset = 0;
+/**
+ * The pages of clients up to the one that is shown, each with its cursor and the number of clients before it. A cursor
+ * leads only forward, so the button Previous needs the earlier ones.
+ */
+let pages = [{ after: '', offset: 0 }];
 
 /**
  * The function that reloads the client shown in the dialog, or null while the dialog is closed.
@@ -139,7 +144,7 @@ function renderRouters(group) {
 }
 
 async function refreshCluster() {
-    const [cluster, group] = await Promise.all([settled(get('edges')), settled(get('routers'))]);
+    const [cluster, group] = await Promise.all([settled(get('edges', ALL)), settled(get('routers', ALL))]);
     const failure = cluster.error ?? group.error;
     const edges = cluster.value?.edges.map(withRates) ?? [];
     patch($('operations-error'), failure && `${failure.message} Trying again; what is shown may be old.`);
@@ -160,11 +165,12 @@ async function refreshCluster() {
 
 /** @param {AbortSignal} [signal] */
 async function listClients(signal) {
-    const query = () => ({ q: $('client-search').value.trim(), offset, limit: PAGE });
-    const asked = query();
-    const { total, clients, unreachable } = await get('clients', asked, signal);
-    if (asked.q !== query().q || asked.offset !== offset) return;
-    if (offset > 0 && offset >= total) return turnTo(0);
+    const asked = pages;
+    const { after, offset } = required(asked.at(-1));
+    const q = $('client-search').value.trim();
+    const { total, clients, next, unreachable } = await get('clients', { q, after, limit: PAGE }, signal);
+    if (asked !== pages) return;
+    if (after && clients.length === 0) return turnTo(asked.slice(0, -1));
     patch(
         $('clients-error'),
         unreachable.length > 0 && `The clients of ${unreachable.join(', ')} are missing; see Edges above.`,
@@ -173,7 +179,7 @@ async function listClients(signal) {
         $('clients'),
         table(
             clients,
-            asked.q ? 'No client matches.' : `No clients. Connect one to ${session.mqtt.host}:${session.mqtt.port}.`,
+            q ? 'No client matches.' : `No clients. Connect one to ${session.mqtt.host}:${session.mqtt.port}.`,
             {
                 Client: ({ id }) => h('button.link', { onclick: () => showClient(id) }, id),
                 State: connection,
@@ -188,19 +194,19 @@ async function listClients(signal) {
         ),
     );
     fill($('page'), total > 0 && `${number(offset + 1)} to ${number(offset + clients.length)} of ${number(total)}`);
-    $('previous').disabled = offset === 0;
-    // A page can be short, if its clients have long ids.
-    $('next').disabled = offset + clients.length >= total;
-    $('next').onclick = () => turnTo(offset + clients.length);
+    $('previous').disabled = !after;
+    $('previous').onclick = () => turnTo(asked.slice(0, -1));
+    $('next').disabled = !next;
+    $('next').onclick = () => turnTo([...asked, { after: required(next), offset: offset + clients.length }]);
 }
 
 /** @param {Error} error */
 const listFailed = (error) => fill($('clients-error'), error.message);
 const listSoon = latest(150, listClients, listFailed);
 
-/** @param {number} first */
-function turnTo(first) {
-    offset = Math.max(0, first);
+/** @param {typeof pages} to */
+function turnTo(to) {
+    pages = to;
     listSoon();
 }
 
@@ -294,17 +300,18 @@ function showClient(id) {
     const failure = h('p.error', { role: 'alert' });
     const parts = [h('div', h('p.empty', 'Asking its edge…')), h('div.stack'), h('div'), h('div.stack')];
     const [showFacts, showActions, showForm, showSubscriptions] = parts.map(updater);
-    let first = 0;
+    // The cursors of the pages of subscriptions, up to the page that is shown.
+    let cursors = [''];
     /**
      * @param {string} label
-     * @param {number} to
+     * @param {string[]} to
      */
     const turn = (label, to) =>
         h(
             'button',
             {
                 onclick: () => {
-                    first = to;
+                    cursors = to;
                     read();
                 },
             },
@@ -312,25 +319,25 @@ function showClient(id) {
         );
     const read = async () => {
         try {
-            const asked = first;
-            const [client, { total, subscriptions }] = await Promise.all([
+            const asked = cursors;
+            const [client, { total, subscriptions, next }] = await Promise.all([
                 get(path),
-                get('subscriptions', { client: id, offset: asked, limit: PAGE }),
+                get('subscriptions', { client: id, after: asked.at(-1), limit: PAGE }),
             ]);
-            if (asked !== first) return;
+            if (asked !== cursors) return;
             fill(failure);
             showFacts(client, () => clientFacts(client));
             showActions(client.connected, () => actions(client, path));
             showForm(id, () =>
                 whyNotForm(id, subscriptions.find((each) => !/^\$(?!share\/)/.test(each.topicFilter))?.topicFilter),
             );
-            showSubscriptions([total, subscriptions], () => [
+            showSubscriptions([total, subscriptions, asked, next], () => [
                 h('h3', `Subscriptions (${number(total)})`),
                 subscriptions.map(subscriptionCard),
                 h(
                     'div.chips',
-                    first > 0 && turn('Previous subscriptions', Math.max(0, first - PAGE)),
-                    first + subscriptions.length < total && turn('Next subscriptions', first + subscriptions.length),
+                    asked.length > 1 && turn('Previous subscriptions', asked.slice(0, -1)),
+                    next !== null && turn('Next subscriptions', [...asked, next]),
                 ),
             ]);
         } catch (error) {
@@ -359,8 +366,7 @@ const refresh = () =>
     (refreshClient?.() ?? Promise.all([refreshCluster(), listClients().catch(listFailed)]));
 
 if (session.permissions.administer) {
-    $('client-search').oninput = () => turnTo(0);
-    $('previous').onclick = () => turnTo(offset - PAGE);
+    $('client-search').oninput = () => turnTo(pages.slice(0, 1));
     watch(['view'], poll(2000, refresh));
     // The browser's Back button can leave this view while the dialog is open, so the dialog closes with the view.
     watch(['view'], () => $('dialog').close());

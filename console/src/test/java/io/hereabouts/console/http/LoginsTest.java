@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LoginsTest {
 
     private static final String HASH = hash("secret");
+    private static final String TOOL = "http://127.0.0.1:3000";
 
     @TempDir
     Path directory;
@@ -60,7 +61,13 @@ class LoginsTest {
         ConsoleConfig config = ConsoleConfig.of(
                 Settings.load(
                         Optional.empty(),
-                        Map.of("security.file", file.toString(), "security.reload", "50ms"),
+                        Map.of(
+                                "security.file",
+                                file.toString(),
+                                "security.reload",
+                                "50ms",
+                                "console.allowed-origins",
+                                TOOL),
                         Map.of()),
                 KafkaConnection.to("127.0.0.1:1"),
                 Map.of());
@@ -69,6 +76,7 @@ class LoginsTest {
                 config.security().orElseThrow(), new DescriptorParser(config.descriptors()), clock, outcome -> {}));
         Logins logins = new Logins(config, new HttpAuthenticator(Optional.of(access), new Audit(clock)));
         HttpServer server = JavalinServer.start("127.0.0.1", 0, new SimpleMeterRegistry(), javalin -> {
+            javalin.before(new OriginPolicy(config));
             logins.addTo(javalin);
             new Routes(javalin, logins).addSelfAuthorizing(HandlerType.GET, "/api/slow", request -> {
                 slowRequests.incrementAndGet();
@@ -85,6 +93,18 @@ class LoginsTest {
         assertThat(post("ann", "secret", "").headers().firstValue("Set-Cookie").orElseThrow())
                 .startsWith("hereabouts-" + endpoint.getPort() + "=")
                 .endsWith("; Path=/api; Max-Age=43200; HttpOnly; SameSite=Strict");
+    }
+
+    @Test
+    void shouldIgnoreTheCookieInARequestOfAnAllowedOrigin() throws Exception {
+        String cookie = logIn("ann", "");
+        HttpRequest request = HttpRequest.newBuilder(endpoint)
+                .headers("Cookie", cookie, "Origin", TOOL)
+                .build();
+
+        assertThat(client.send(request, HttpResponse.BodyHandlers.ofString()).body())
+                .contains("\"user\":null");
+        assertThat(userOf(cookie)).isEqualTo("ann");
     }
 
     @Test

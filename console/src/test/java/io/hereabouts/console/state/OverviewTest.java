@@ -11,6 +11,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
@@ -43,7 +44,12 @@ class OverviewTest {
 
         assertThat(ids(overview("", false, EARTH, 10, true).path("list")))
                 .containsExactly("bus/2", "bus/9", "bus/10", "bus/100", "van/1", "air/1");
-        assertThat(ids(overview("", false, EARTH, 2, true).path("list"))).containsExactly("bus/2", "bus/9");
+        JsonNode first = overview("", false, EARTH, 2, true);
+        assertThat(ids(first.path("list"))).containsExactly("bus/2", "bus/9");
+        Paging rest = new Paging(Paging.Cursor.parse(first.path("next").asText()), 4);
+        JsonNode last = new Overview(null, false, EARTH, rest, true).answer(table, WorkBudget.UNLIMITED);
+        assertThat(ids(last.path("list"))).containsExactly("bus/10", "bus/100", "van/1", "air/1");
+        assertThat(last.required("next").textValue()).isNull();
     }
 
     @Test
@@ -120,7 +126,8 @@ class OverviewTest {
                 EntityId.of("van"),
                 Framing.encode(new EntityState(1L, fix(1, 2), false, speed, List.of(), List.of(), List.of())));
 
-        JsonNode overview = new Overview(null, false, EARTH, 200, true).answer(large, WorkBudget.UNLIMITED);
+        JsonNode overview =
+                new Overview(null, false, EARTH, Paging.first(200), true).answer(large, WorkBudget.UNLIMITED);
 
         assertThat(Request.JSON.writeValueAsBytes(overview).length).isLessThan(5 << 20);
         assertThat(overview.path("markers").size()).isEqualTo(101);
@@ -135,9 +142,9 @@ class OverviewTest {
         }
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(15, "too long");
 
-        assertThatThrownBy(() -> new Overview(text -> false, false, EARTH, 1, true).answer(table, budget))
+        assertThatThrownBy(() -> new Overview(text -> false, false, EARTH, Paging.first(1), true).answer(table, budget))
                 .hasMessage("too long");
-        assertThat(new Overview(null, false, EARTH, 1, true)
+        assertThat(new Overview(null, false, EARTH, Paging.first(1), true)
                         .answer(table, budget)
                         .path("matches")
                         .asInt())
@@ -145,7 +152,7 @@ class OverviewTest {
     }
 
     private JsonNode overview(String text, boolean onlySilent, BoundingBox viewport, int limit, boolean hasNames) {
-        return new Overview(each -> each.contains(text), onlySilent, viewport, limit, hasNames)
+        return new Overview(each -> each.contains(text), onlySilent, viewport, Paging.first(limit), hasNames)
                 .answer(table, WorkBudget.UNLIMITED);
     }
 

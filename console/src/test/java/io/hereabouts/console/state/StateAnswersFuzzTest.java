@@ -19,6 +19,7 @@ import io.hereabouts.console.ogc.OgcAnswers;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.http.AnswerBudget;
+import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -127,7 +128,7 @@ class StateAnswersFuzzTest {
                     .run(table, WorkBudget.UNLIMITED, features);
             answers.add(features);
         }
-        answers.add(new Overview(null, false, new BoundingBox(0, 0, 9, 9), 1_000, true)
+        answers.add(new Overview(null, false, new BoundingBox(0, 0, 9, 9), Paging.first(1_000), true)
                 .answer(table, WorkBudget.UNLIMITED));
         return answers;
     }

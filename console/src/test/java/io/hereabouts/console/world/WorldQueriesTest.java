@@ -107,7 +107,7 @@ class WorldQueriesTest {
 
     private static List<String> find(String text, PhysicalEntity... entities) {
         return new EntitySearch(List.of(entities))
-                .find(text).stream().map(each -> each.id().value()).toList();
+                .find(text).stream().map(each -> each.entity().id().value()).toList();
     }
 
     /** Returns an entity with one property. Its category is the first level of its id. */

@@ -13,9 +13,8 @@ import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.edgeapi.admin.ClientInfo;
 import io.hereabouts.edgeapi.admin.Diagnosis;
 import io.hereabouts.edgeapi.admin.Disclosure;
+import io.hereabouts.edgeapi.admin.EdgePage;
 import io.hereabouts.edgeapi.admin.EdgeSummary;
-import io.hereabouts.edgeapi.admin.Paging;
-import io.hereabouts.edgeapi.admin.Paging.Page;
 import io.hereabouts.edgeapi.admin.SubscriptionInfo;
 import io.hereabouts.edgeapi.admin.Unrecognized;
 import io.hereabouts.edgeapi.security.Audit;
@@ -25,6 +24,7 @@ import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
@@ -99,12 +99,12 @@ public final class EdgeRoutes {
                 "GET",
                 "/clients",
                 Stream.concat(
-                                Stream.of("edge", "q", "offset", "limit", "id"),
+                                Stream.of("edge", "q", "limit", "after", "id"),
                                 OF_PUBLICATION.stream().sorted())
                         .toList(),
                 route((caller, query) -> query.containsKey("id") ? client(caller, query) : list(caller, query)));
         endpoint.serve(
-                "GET", "/subscriptions", List.of("edge", "client", "offset", "limit"), route(this::subscriptions));
+                "GET", "/subscriptions", List.of("edge", "client", "limit", "after"), route(this::subscriptions));
         endpoint.serve("GET", "/devices/unrecognized", List.of("edge"), route((caller, query) -> unrecognized(caller)));
         List<String> ofClient = List.of("edge", "id");
         endpoint.serve(
@@ -165,27 +165,21 @@ public final class EdgeRoutes {
                 fieldEdges.flatMap(all -> all.backlog(session.client())).orElse(null));
     }
 
-    private Page<ClientInfo> list(Caller caller, Map<String, String> query) {
+    private EdgePage<ClientInfo> list(Caller caller, Map<String, String> query) {
         caller.require(Permission.ADMINISTER);
-        return bounded(
-                clients.list(query.getOrDefault("q", ""), Paging.parse(query.get("offset"), query.get("limit"))));
+        return clients.list(id, query.getOrDefault("q", ""), Paging.parse(query));
     }
 
-    private Page<SubscriptionInfo> subscriptions(Caller caller, Map<String, String> query) {
+    private EdgePage<SubscriptionInfo> subscriptions(Caller caller, Map<String, String> query) {
         String client = query.get("client");
         requireOwnOrAdminister(caller, Optional.ofNullable(client).flatMap(sessions.directory()::find));
-        return bounded(clients.subscriptions(
-                client, Paging.parse(query.get("offset"), query.get("limit")), Disclosure.to(caller)));
+        return clients.subscriptions(id, client, Paging.parse(query), Disclosure.to(caller));
     }
 
-    private Page<Unrecognized> unrecognized(Caller caller) {
+    private EdgePage<Unrecognized> unrecognized(Caller caller) {
         caller.require(Permission.ADMINISTER);
         List<Unrecognized> all = unrecognized.list();
-        return bounded(new Page<>(all.size(), all));
-    }
-
-    private static <T> Page<T> bounded(Page<T> page) {
-        return new Page<>(page.total(), AnswerBudget.ofPage(JSON).take(page.items().stream()));
+        return new EdgePage<>(all.size(), AnswerBudget.ofPage(JSON).take(all.stream()), null);
     }
 
     private Diagnosis client(Caller caller, Map<String, String> query) {

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.diagnostics;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
@@ -11,14 +12,16 @@ import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.admin.ClientInfo;
 import io.hereabouts.edgeapi.admin.Diagnosis;
 import io.hereabouts.edgeapi.admin.Disclosure;
-import io.hereabouts.edgeapi.admin.Paging;
+import io.hereabouts.edgeapi.admin.EdgePage;
 import io.hereabouts.edgeapi.admin.RuleReport;
 import io.hereabouts.edgeapi.admin.Step;
 import io.hereabouts.edgeapi.admin.SubscriptionChecks;
 import io.hereabouts.edgeapi.admin.SubscriptionInfo;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.runtime.kafka.EntityPoints;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +37,8 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +52,7 @@ public final class ClientReports {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final int SLICE = 100;
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final EdgeLoop loop;
     private final Devices devices;
@@ -100,7 +106,7 @@ public final class ClientReports {
     /**
      * Lists the clients whose id, user name or address contains {@code search}, ignoring case, ordered by client id.
      */
-    public Paging.Page<ClientInfo> list(String search, Paging paging) {
+    public EdgePage<ClientInfo> list(EdgeId edge, String search, Paging paging) {
         String text = search.toLowerCase(Locale.ROOT);
         Predicate<String> matches =
                 value -> text.isEmpty() || value.toLowerCase(Locale.ROOT).contains(text);
@@ -109,27 +115,40 @@ public final class ClientReports {
                         || matches.test(each.remote().user())
                         || matches.test(each.remote().address()))
                 .toList();
-        return new Paging.Page<>(found.size(), inSlices(paging.of(found), this::info));
+        List<ClientInfo> candidates = inSlices(
+                paging.candidates(found.stream(), each -> sortKey(edge, each.client()))
+                        .toList(),
+                this::info);
+        return EdgePage.of(
+                found.size(), paging.page(candidates.stream(), each -> sortKey(edge, each.id()), each -> each, JSON));
     }
 
     /**
      * Lists the subscriptions of a client or, if the client is null, those of all clients in the order of their ids.
      */
-    public Paging.Page<SubscriptionInfo> subscriptions(@Nullable String client, Paging paging, Disclosure disclosure) {
+    public EdgePage<SubscriptionInfo> subscriptions(
+            EdgeId edge, @Nullable String client, Paging paging, Disclosure disclosure) {
         List<String> clients = client == null
                 ? sessions.all().map(ClientDirectory.Entry::client).toList()
                 : List.of(client);
         List<Integer> counts = inSlices(clients, subscriptions.table()::countOf);
-        List<SubscriptionInfo> items = new ArrayList<>();
-        int total = 0;
-        for (int i = 0; i < clients.size(); i++) {
-            Paging part = paging.within(total, counts.get(i));
-            total += counts.get(i);
-            if (part.limit() > 0) {
-                part.of(served(clients.get(i))).forEach(served -> items.add(info(served, disclosure)));
-            }
-        }
-        return new Paging.Page<>(total, items);
+        Stream<String> subscribers = IntStream.range(0, clients.size())
+                .filter(i -> counts.get(i) > 0)
+                .mapToObj(clients::get);
+        Stream<Served> candidates =
+                subscribers.filter(each -> paging.reaches(sortKey(edge, each))).flatMap(each -> served(each).stream());
+        return EdgePage.of(
+                counts.stream().mapToInt(Integer::intValue).sum(),
+                paging.page(
+                        candidates,
+                        each -> sortKey(edge, each.subscription().client()),
+                        each -> info(each, disclosure),
+                        JSON));
+    }
+
+    /** Returns a key that sorts by edge and then by client id. A space sorts before every character of an edge id. */
+    private static String sortKey(EdgeId edge, String client) {
+        return edge + " " + client;
     }
 
     /**

@@ -21,6 +21,9 @@ import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Jvm;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,6 +129,26 @@ class ComposeIT {
             assertThat(files.filter(Files::isRegularFile)
                             .filter(file -> !file.toString().endsWith(".lock")))
                     .containsExactly(idFile);
+        }
+    }
+
+    @Test
+    void shouldServeTheHttpApiUnderTheNameOfItsService() throws Exception {
+        int port = Ports.free();
+        Map<String, String> settings = new HashMap<>(addresses);
+        settings.putAll(Map.of("console.host", "127.0.0.1", "console.port", String.valueOf(port)));
+        settings.put("data", directory.resolve("console").toString());
+        started.add(Component.start(
+                Component.Kind.CONSOLE,
+                Settings.load(Optional.empty(), settings, environment("console")),
+                System.err::println));
+
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream()
+                    .write("GET /ogc HTTP/1.0\r\nHost: console:8080\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(socket.getInputStream())
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("http://console:8080/ogc/collections");
         }
     }
 

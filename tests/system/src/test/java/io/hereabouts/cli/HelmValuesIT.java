@@ -59,6 +59,16 @@ class HelmValuesIT {
     }
 
     @Test
+    void shouldAllowTheNamesOfTheConsolesServiceBesidesThoseInTheSettings() {
+        Command.Result result =
+                Chart.template(Chart.ALL_FEATURES, "--namespace=iot", "--set=settings.console\\.allowed-hosts=map");
+
+        assertThat(result.requireSuccess())
+                .contains(
+                        "\"hereabouts-console,hereabouts-console.iot.svc,hereabouts-console.iot.svc.cluster.local,map\"");
+    }
+
+    @Test
     void shouldPassHelmsLinter() {
         Command.run(List.of("helm", "lint", "--strict", Chart.DIRECTORY, Chart.ALL_FEATURES))
                 .requireSuccess();

@@ -152,9 +152,14 @@ class AdministrationIT {
         }
         client(second, "$field/ferry", "ann").connect();
 
-        JsonNode page = get("clients?q=BUS&offset=1&limit=2");
+        JsonNode page = get("clients?q=BUS&limit=2&after=" + next("clients?q=BUS&limit=1"));
         assertThat(page.path("total").asInt()).isEqualTo(4);
         assertThat(page.findValuesAsText("id")).containsExactly("bus/1", "bus/2");
+        JsonNode last = get("clients?q=BUS&limit=2&after=" + next("clients?q=BUS&limit=2"));
+        assertThat(last.findValuesAsText("id")).containsExactly("bus/2", "bus/3");
+        assertThat(last.required("next").textValue()).isNull();
+        assertThat(get("edges?after=" + next("edges?limit=1")).at("/edges/0/id").asText())
+                .isEqualTo("b");
         assertThat(get("clients/bus%2F3").path("edge").asText()).isEqualTo("b");
         assertThat(get("subscriptions?client=bus/3").findValuesAsText("content-filter"))
                 .containsExactly("payload > 3");
@@ -180,7 +185,8 @@ class AdministrationIT {
 
         assertThat(page.toString().length()).isLessThan(4_400_000);
         assertThat(page.findValuesAsText("topicFilter")).doesNotContain("later");
-        assertThat(get("subscriptions?limit=1000&offset=" + size).findValuesAsText("topicFilter"))
+        assertThat(get("subscriptions?limit=1000&after=" + page.path("next").asText())
+                        .findValuesAsText("topicFilter"))
                 .hasSize(page.path("total").asInt() - size)
                 .contains("later");
         large.close();
@@ -555,6 +561,10 @@ class AdministrationIT {
     private MqttTestClient client(int port, String id, String user) {
         return started.add(
                 MqttTestClient.builder(port, id).credentials(user, "secret").build());
+    }
+
+    private String next(String path) throws Exception {
+        return get(path).required("next").asText();
     }
 
     private JsonNode get(String path) throws Exception {

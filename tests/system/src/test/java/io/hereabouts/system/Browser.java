@@ -83,6 +83,11 @@ public final class Browser implements AutoCloseable {
         driver.get(console + "#map=" + ZOOM + "_0_0");
     }
 
+    /** Evaluates a JavaScript expression in the page. If its value is a promise, waits for the result. */
+    String evaluate(String expression) {
+        return String.valueOf(driver.executeScript("return " + expression));
+    }
+
     void deleteCookies() {
         driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
     }

@@ -11,6 +11,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,6 +63,7 @@ class ConsolePageIT {
     private final Started started = new Started();
     private Browser browser;
     private URI url;
+    private String otherOrigin;
     private int port;
     private String loggedIn = "";
 
@@ -81,6 +84,8 @@ class ConsolePageIT {
                     subscribe: [{topics: 'public/#'}]
                 """
                         .formatted(Passwords.cheapHash("secret")));
+        OpsEndpoint otherServer = started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), EmbeddedStack.health()));
+        otherOrigin = "http://127.0.0.1:" + otherServer.port();
         TestKafka kafka = started.add(TestKafka.shared());
         StackSettings settings = Settings.load(
                 Optional.empty(),
@@ -91,6 +96,7 @@ class ConsolePageIT {
                         "security.file=" + security,
                         "mqtt.port=0",
                         "http.port=0",
+                        "console.allowed-origins=" + otherOrigin,
                         "console.port=0")),
                 Map.of());
         List<PhysicalEntity> world = List.of(
@@ -119,6 +125,50 @@ class ConsolePageIT {
     @AfterAll
     void stop() {
         started.close();
+    }
+
+    @Test
+    void shouldLetAPageOfAnAllowedOriginReadOnlyWithItsOwnCredentials() {
+        openAs("admin", "Operations");
+        browser.follow(otherOrigin + "/health/live");
+        String admin = "headers: {Authorization: 'Basic ' + btoa('admin:secret'), 'Content-Type': 'application/json'}";
+
+        assertThat(fetch("api/entities/zone/1", admin)).startsWith("200 \"");
+        assertThat(fetch("api/tiles/0/0/0", admin)).startsWith("200");
+        assertThat(fetch("ogc/collections/zone/items", admin)).startsWith("200");
+        assertThat(fetch("api/world", "")).startsWith("401");
+        assertThat(fetch("api/world", "credentials: 'include'")).isEqualTo("blocked");
+        assertThat(fetch("api/publish", admin + ", method: 'POST'")).startsWith("403");
+        assertThat(fetch("api/entities/zone/1", admin + ", method: 'DELETE'")).isEqualTo("blocked");
+
+        openAs("admin", "Operations");
+        assertThat(browser.errors()).anyMatch(error -> error.contains("CORS"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldTurnThePagesOfClientsAndSubscriptions() {
+        try (Started clients = new Started()) {
+            List<MqttTestClient> all = IntStream.range(10, 36)
+                    .mapToObj(i -> clients.add(MqttTestClient.builder(port, "paged/" + i)
+                            .credentials("guest", "secret")
+                            .build()
+                            .connect()))
+                    .toList();
+            IntStream.range(10, 36).forEach(i -> all.get(0).subscribe("public/" + i, MqttQos.AT_MOST_ONCE));
+            openAs("admin", "Operations");
+            browser.type("#client-search", "paged");
+            browser.sees("#page", "1 to 25 of 26");
+            browser.press("#operations", "Next");
+            browser.sees("#clients", "paged/35");
+            browser.press("#operations", "Previous");
+            browser.press("#clients", "paged/10");
+            browser.press("#dialog", "Next subscriptions");
+            browser.sees("#dialog", "public/35");
+            browser.press("#dialog", "Previous subscriptions");
+            browser.sees("#dialog", "public/34");
+            openAs("admin", "Operations");
+        }
     }
 
     @Test
@@ -426,6 +476,12 @@ class ConsolePageIT {
             loggedIn = user;
         }
         browser.press("nav", view);
+    }
+
+    /** Sends a request from the current page, and returns the status and the ETag as a script sees them. */
+    private String fetch(String path, String options) {
+        return browser.evaluate("fetch('%s', {%s}).then(r => r.status + ' ' + r.headers.get('ETag'), () => 'blocked')"
+                .formatted(url.resolve(path), options));
     }
 
     private void addCategory(String stage, String category) {

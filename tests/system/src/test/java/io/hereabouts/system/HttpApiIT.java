@@ -121,7 +121,9 @@ class HttpApiIT {
         assertThat(tile("1/1/0?hide=zone")).hasSize(1);
         assertThat(reader.expect(200, "GET", "entities?q=nor", "").path("entities"))
                 .hasSize(1);
-        assertThat(reader.expect(200, "GET", "entities?offset=1&limit=1", "")
+        String next =
+                reader.expect(200, "GET", "entities?limit=1", "").path("next").asText();
+        assertThat(reader.expect(200, "GET", "entities?after=" + next, "")
                         .at("/entities/0/name")
                         .asText())
                 .isEqualTo("North");
@@ -348,7 +350,7 @@ class HttpApiIT {
         writer.expect(413, "PUT", "entities/bad", " ".repeat((2 << 20) + 1));
         reader.expect(400, "GET", "tiles/1/2/0", "");
         for (String path :
-                List.of("entities?query=a", "entities?offset=-1", "world/at?lon=1", "world/at?lon=1&lat=91")) {
+                List.of("entities?query=a", "entities?after=-1", "world/at?lon=1", "world/at?lon=1&lat=91")) {
             reader.expect(400, "GET", path, "");
         }
         reader.expect(400, "POST", "live", "{'topicFilter':'open/#','properties':{'content-filter':'x'}}");

@@ -219,6 +219,11 @@ class RulesIT {
                         .at("/versions/0/version")
                         .asLong())
                 .isEqualTo(version);
+        String next = ann.expect(200, "GET", "rules/versions?limit=0", "")
+                .path("next")
+                .asText();
+        assertThat(ann.expect(200, "GET", "rules/versions?after=" + next, ""))
+                .isEqualTo(ann.expect(200, "GET", "rules/versions", ""));
     }
 
     @Test

@@ -2,15 +2,16 @@ package io.hereabouts.edgeapi.admin;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.hereabouts.edgeapi.admin.EdgeClient.Answer;
-import io.hereabouts.edgeapi.admin.Paging.Page;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.runtime.kafka.EdgeRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,9 +33,10 @@ public final class Edges {
      * One page of a list that is merged from all edges. Clients and subscriptions are ordered by edge and client id.
      *
      * @param total the length of the whole list
+     * @param next the cursor of the next page; null on the last page
      * @param unreachable the edges that did not answer and are missing from the list, each with the reason
      */
-    public record Listing<T>(int total, List<T> items, Map<String, String> unreachable) {}
+    public record Listing<T>(int total, List<T> items, @Nullable String next, Map<String, String> unreachable) {}
 
     private final List<EdgeClient> edges;
     private final @Nullable String authorization;
@@ -93,19 +95,19 @@ public final class Edges {
      */
     public Listing<Unrecognized> unrecognized() {
         Map<String, String> unreachable = new TreeMap<>();
-        List<Page<Unrecognized>> pages = askAll("/devices/unrecognized", Map.of()).stream()
-                .map(answer -> page(answer, new TypeReference<Page<Unrecognized>>() {}, unreachable))
+        List<EdgePage<Unrecognized>> pages = askAll("/devices/unrecognized", Map.of()).stream()
+                .map(answer -> page(answer, new TypeReference<EdgePage<Unrecognized>>() {}, unreachable))
                 .toList();
         List<Unrecognized> items = new ArrayList<>();
         int longest = pages.stream().mapToInt(page -> page.items().size()).max().orElse(0);
         for (int i = 0; i < longest; i++) {
-            for (Page<Unrecognized> page : pages) {
+            for (EdgePage<Unrecognized> page : pages) {
                 if (i < page.items().size()) {
                     items.add(page.items().get(i));
                 }
             }
         }
-        return new Listing<>(pages.stream().mapToInt(Page::total).sum(), items, unreachable);
+        return new Listing<>(pages.stream().mapToInt(EdgePage::total).sum(), items, null, unreachable);
     }
 
     /**
@@ -173,42 +175,51 @@ public final class Edges {
     }
 
     /**
-     * Fetches one page of a list that is spread over the edges. Asks each edge for the length of its list first, so
-     * that no edge sends more than its part of the page. The page ends early if its items are large.
+     * Fetches one page of a list that is spread over the edges. Asks all edges for an empty page first, which
+     * shows their totals and which of them have items after the cursor. The page ends early if its items are large.
      */
-    private <T> Listing<T> list(String path, Map<String, String> query, Paging paging, TypeReference<Page<T>> type) {
+    private <T> Listing<T> list(
+            String path, Map<String, String> query, Paging paging, TypeReference<EdgePage<T>> type) {
         Map<String, String> unreachable = new TreeMap<>();
-        Function<Answer, Page<T>> read = answer -> page(answer, type, unreachable);
-        List<CompletableFuture<Answer>> parts = new ArrayList<>();
-        int total = 0;
-        for (Answer counted : askAll(path, paged(query, new Paging(0, 0)))) {
-            int size = read.apply(counted).total();
-            Paging part = paging.within(total, size);
-            total += size;
-            if (part.limit() > 0) {
-                parts.add(counted.edge().send("GET", path, paged(query, part), authorization));
+        Function<Answer, EdgePage<T>> read = answer -> page(answer, type, unreachable);
+        Map<EdgeClient, EdgePage<T>> counted = new LinkedHashMap<>();
+        askAll(path, paged(query, paging.after(), 0)).forEach(answer -> counted.put(answer.edge(), read.apply(answer)));
+        int total = counted.values().stream().mapToInt(EdgePage::total).sum();
+        counted.values().removeIf(empty -> empty.next() == null);
+
+        List<T> items = new ArrayList<>();
+        AnswerBudget budget = AnswerBudget.ofPage(EdgeClient.JSON);
+        for (var edge : counted.entrySet()) {
+            Map<String, String> rest = paged(query, paging.after(), paging.limit() - items.size());
+            EdgePage<T> part = read.apply(
+                    edge.getKey().send("GET", path, rest, authorization).join());
+            boolean fits =
+                    budget.take(part.items().stream()).size() == part.items().size();
+            if (!fits && !items.isEmpty()) {
+                return new Listing<>(total, items, edge.getValue().next(), unreachable);
+            }
+            items.addAll(part.items());
+            if (part.next() != null) {
+                return new Listing<>(total, items, part.next(), unreachable);
             }
         }
-        List<T> items = new ArrayList<>();
-        // An edge ends its part early when it has spent the same budget, so no item of a later edge follows a gap.
-        AnswerBudget budget = AnswerBudget.ofPage(EdgeClient.JSON);
-        parts.forEach(part -> items.addAll(budget.take(read.apply(part.join()).items().stream())));
-        return new Listing<>(total, items, unreachable);
+        return new Listing<>(total, items, null, unreachable);
     }
 
     /** Parses an edge's part of a list. An edge that has not answered is added to {@code unreachable} instead. */
-    private static <T> Page<T> page(Answer answer, TypeReference<Page<T>> type, Map<String, String> unreachable) {
+    private static <T> EdgePage<T> page(
+            Answer answer, TypeReference<EdgePage<T>> type, Map<String, String> unreachable) {
         if (answer.isOk() || answer.isRefusal()) {
             return answer.as(type);
         }
         unreachable.put(answer.edge().name(), answer.body());
-        return new Page<>(0, List.of());
+        return new EdgePage<>(0, List.of(), null);
     }
 
-    private static Map<String, String> paged(Map<String, String> query, Paging paging) {
+    private static Map<String, String> paged(Map<String, String> query, Paging.Cursor after, int limit) {
         Map<String, String> paged = new HashMap<>(query);
-        paged.put("offset", String.valueOf(paging.offset()));
-        paged.put("limit", String.valueOf(paging.limit()));
+        paged.put("after", after.toString());
+        paged.put("limit", String.valueOf(limit));
         return paged;
     }
 

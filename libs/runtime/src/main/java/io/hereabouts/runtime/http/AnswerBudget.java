@@ -78,7 +78,8 @@ public final class AnswerBudget {
         } catch (IOException e) {
             if (limited.written > MAX_BYTES) {
                 throw new HttpStatusException(
-                        422, "the answer would be larger than " + (MAX_BYTES >> 20) + " MiB; ask for less");
+                        ErrorCode.ANSWER_TOO_LARGE,
+                        "the answer would be larger than " + (MAX_BYTES >> 20) + " MiB; ask for less");
             }
             throw new UncheckedIOException(e);
         }

@@ -513,6 +513,12 @@ public interface StackSettings {
         /** The URL at which browsers reach the console. It is needed if they use a host name or a proxy. */
         Optional<String> url();
 
+        /** Further host names by which callers reach the console, such as the name of its container. */
+        Optional<List<String>> allowedHosts();
+
+        /** The origins of other web pages that may read the HTTP API, such as {@code http://localhost:3000}. */
+        Optional<List<String>> allowedOrigins();
+
         /**
          * The edge to which the console connects as an MQTT client, as {@code mqtt://host:port} or
          * {@code mqtts://host:port}. If absent, the listener in the {@link Mqtt} settings is used.
