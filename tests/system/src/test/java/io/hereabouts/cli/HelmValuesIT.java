@@ -64,8 +64,8 @@ class HelmValuesIT {
                 Chart.template(Chart.ALL_FEATURES, "--namespace=iot", "--set=settings.console\\.allowed-hosts=map");
 
         assertThat(result.requireSuccess())
-                .contains(
-                        "\"hereabouts-console,hereabouts-console.iot.svc,hereabouts-console.iot.svc.cluster.local,map\"");
+                .contains("\"hereabouts-console,hereabouts-console.iot.svc,"
+                        + "hereabouts-console.iot.svc.cluster.local,map\"");
     }
 
     @Test
