@@ -25,6 +25,7 @@
     <module>libs/rules</module>
     <module>mqtt-bridge</module>
     <module>libs/world</module>
+    <module>libs/history</module>
     <module>resolver</module>
     <module>streams-router</module>
     <module>tracker</module>
@@ -139,6 +140,7 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-world</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-edge-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-rules</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-history</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-resolver</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-streams-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-tracker</artifactId><version>${project.version}</version></dependency>
@@ -192,6 +194,7 @@
 
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.14</version></dependency>
       <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.55.1</version></dependency>
+      <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>3.54.1.0</version></dependency>
       <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version></dependency>
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-core</artifactId><version>13.12.0</version></dependency>
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>13.12.0</version></dependency>

@@ -18,6 +18,10 @@
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-history</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-world</artifactId>
     </dependency>
     <dependency>

@@ -33,6 +33,7 @@
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-world</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-edge-api</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-rules</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-history</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-schemas</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-model</artifactId></dependency>
 

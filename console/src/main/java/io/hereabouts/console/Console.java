@@ -25,6 +25,7 @@ import io.hereabouts.console.world.WorldChanges;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.ops.HealthCheck;
@@ -109,7 +110,8 @@ public final class Console implements AutoCloseable, HealthCheck {
      * @throws IOException if the server cannot listen on its address; the message names the settings to change
      * @throws IllegalStateException if the security file is invalid; the message lists all errors
      */
-    public static Console launch(ConsoleConfig config, WorldModel world, WorldChanges changes, MeterRegistry metrics)
+    public static Console launch(
+            ConsoleConfig config, WorldModel world, WorldChanges changes, HistoryQueries history, MeterRegistry metrics)
             throws IOException {
         return new Console(config, world, changes, metrics);
     }

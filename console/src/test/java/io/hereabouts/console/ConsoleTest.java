@@ -9,6 +9,8 @@ import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.ApiDefinition;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.world.WorldChanges;
+import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
@@ -23,6 +25,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,10 +48,12 @@ class ConsoleTest {
     private static final String ALLOWED = "Origin: https://tool.example";
     private static final String READABLE = "Access-Control-Allow-Origin: https://tool.example\r\n";
 
+    private HistoryDatabase history;
     private Console console;
 
     @BeforeAll
-    void start() throws Exception {
+    void start(@TempDir Path directory) throws Exception {
+        history = HistoryDatabase.embedded(directory);
         ConsoleConfig config = config(Map.of(
                 "console.port", "0",
                 "console.url", "https://map.example",
@@ -62,12 +68,13 @@ class ConsoleTest {
         WorldChanges failing = change -> {
             throw new StackOverflowError("expected by the test");
         };
-        console = Console.launch(config, world, failing, new SimpleMeterRegistry());
+        console = Console.launch(config, world, failing, new HistoryQueries(history), new SimpleMeterRegistry());
     }
 
     @AfterAll
     void stop() {
         console.close();
+        history.close();
     }
 
     @Test

@@ -40,7 +40,7 @@ class DependencyRulesTest {
             .layer("processes")
             .definedBy(PROCESSES)
             .layer("libraries")
-            .definedBy("io.hereabouts.(model|schemas|runtime|world|edgeapi|rules)..")
+            .definedBy("io.hereabouts.(model|schemas|runtime|world|edgeapi|rules|history)..")
             .whereLayer("perf")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("testkit")
@@ -114,14 +114,17 @@ class DependencyRulesTest {
             .resideInAnyPackage("org.eclipse.jetty..", "io.javalin..");
 
     /**
-     * Besides the PostGIS world model, {@code perf} may use JDBC to measure against its own SQL, and {@code testkit} to
-     * set up databases.
+     * Besides the PostGIS world model and the history, {@code perf} may use JDBC to measure against its own SQL, and
+     * {@code testkit} to set up databases.
      */
     @ArchTest
-    static final ArchRule onlyPostgisWorldAndItsHarnessSeeJdbc = noClasses()
+    static final ArchRule onlyPostgisWorldAndHistorySeeJdbc = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "io.hereabouts.world.postgis..", "io.hereabouts.perf..", "io.hereabouts.testkit.postgis..")
+                    "io.hereabouts.world.postgis..",
+                    "io.hereabouts.history",
+                    "io.hereabouts.perf..",
+                    "io.hereabouts.testkit.postgis..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..", "com.zaxxer..", "org.flywaydb..");

@@ -3,6 +3,9 @@ package io.hereabouts.cli.launcher;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.console.Console;
+import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.HistoryQueries;
+import io.hereabouts.history.Recorder;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.router.Routers;
 import io.hereabouts.runtime.kafka.KafkaPing;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the services of a process that uses Kafka. A service is wired in the same way whether it runs alone, in a
@@ -39,6 +43,7 @@ final class Services {
     private final Started started;
     private final KafkaPing kafka;
     private final List<Dependency> dependencies = new ArrayList<>();
+    private @Nullable HistoryDatabase history;
 
     /**
      * Prepares to start services.
@@ -86,12 +91,15 @@ final class Services {
         return router;
     }
 
-    /** Starts a tracker without waiting for it; {@link #awaitRunning} waits. */
+    /** Starts a tracker without waiting for it; {@link #awaitRunning} waits. With PostGIS, also starts a recorder. */
     Tracker tracker(WorldSource world, MeterRegistry metrics)
             throws IOException, InterruptedException, TimeoutException {
         started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
         Tracker tracker = started.add(Tracker.launch(wiring.tracker(), world.world(), metrics));
         health.watch("tracker", tracker);
+        if (history().isShared()) {
+            recorder(metrics);
+        }
         return tracker;
     }
 
@@ -115,15 +123,30 @@ final class Services {
     }
 
     /**
-     * Starts a console, and returns when it listens.
+     * Starts a console, and returns when it listens. Without PostGIS, also starts a recorder, because no other process
+     * can write to the console's embedded database.
      *
      * @param mqttPorts the ports of the edge in this process; empty if there is none
      */
     Console console(WorldSource world, Map<MqttListener, Integer> mqttPorts, MeterRegistry metrics)
-            throws IOException, InvalidSettingsException {
-        Console console = started.add(world.launchConsole(wiring, mqttPorts, metrics));
+            throws IOException, InvalidSettingsException, InterruptedException, TimeoutException {
+        Console console = started.add(world.launchConsole(wiring, mqttPorts, new HistoryQueries(history()), metrics));
         health.watch("console", console);
+        if (!history().isShared()) {
+            recorder(metrics);
+        }
         return console;
+    }
+
+    private void recorder(MeterRegistry metrics) throws InterruptedException, TimeoutException {
+        health.watch("recorder", started.add(Recorder.launch(wiring.recorder(), history(), metrics)));
+    }
+
+    private HistoryDatabase history() {
+        if (history == null) {
+            history = started.add(wiring.history());
+        }
+        return history;
     }
 
     void serveSchemaRegistry(OpsEndpoint endpoint) {

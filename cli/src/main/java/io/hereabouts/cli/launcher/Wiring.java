@@ -1,6 +1,8 @@
 package io.hereabouts.cli.launcher;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.RecorderConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.router.RouterConfig;
@@ -37,6 +39,7 @@ public record Wiring(
         PostgisConnection postgis,
         RouterConfig router,
         TrackerConfig tracker,
+        RecorderConfig recorder,
         StackSettings settings) {
 
     /** A placeholder id, with which the edge's settings are validated before the real id has been read or generated. */
@@ -81,15 +84,23 @@ public record Wiring(
                 problems.collect(() -> postgis(settings.world().postgis()));
         RouterConfig router = problems.collect(() -> router(settings.router(), kafka, topics));
         TrackerConfig tracker = problems.collect(() -> TrackerConfig.of(settings, kafka));
+        RecorderConfig recorder = problems.collect(() -> RecorderConfig.of(settings, kafka));
         problems.collect(
                 () -> EdgeConfig.of(settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka));
         problems.collect(() -> Settings.opsAddress(settings));
         problems.throwIfAny();
-        return new Wiring(kafka, topics, resolver, resolution, postgis, router, tracker, settings);
+        return new Wiring(kafka, topics, resolver, resolution, postgis, router, tracker, recorder, settings);
     }
 
     public EdgeConfig edge(EdgeId id) throws InvalidSettingsException {
         return EdgeConfig.of(id, settings, kafka);
+    }
+
+    /** Returns the history, which is in PostGIS if the world model is. The caller must close it. */
+    public HistoryDatabase history() {
+        return settings.world().kind() == StackSettings.Kind.POSTGIS
+                ? HistoryDatabase.postgis(postgis)
+                : HistoryDatabase.embedded(settings.data().resolve("history"));
     }
 
     /** Returns a new monitor, which the caller must close. */

@@ -2,6 +2,7 @@ package io.hereabouts.cli.launcher;
 
 import io.hereabouts.console.Console;
 import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.resolver.ResolverConfig;
 import io.hereabouts.runtime.ops.Dependency;
@@ -105,12 +106,17 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
      *
      * @param mqttPorts the ports of the edge in this process; empty if there is none
      */
-    Console launchConsole(Wiring wiring, Map<StackSettings.MqttListener, Integer> mqttPorts, MeterRegistry metrics)
+    Console launchConsole(
+            Wiring wiring,
+            Map<StackSettings.MqttListener, Integer> mqttPorts,
+            HistoryQueries history,
+            MeterRegistry metrics)
             throws IOException, InvalidSettingsException {
         return Console.launch(
                 ConsoleConfig.of(wiring.settings(), wiring.kafka(), mqttPorts),
                 world,
                 changes -> write(wiring, changes),
+                history,
                 metrics);
     }
 

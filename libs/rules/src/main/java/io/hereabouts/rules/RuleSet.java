@@ -5,6 +5,7 @@ import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
+import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.rules.webhook.WebhookRule;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
@@ -28,10 +29,11 @@ public record RuleSet(
         List<CollectionRule> collections,
         List<SilenceRule> silenceRules,
         List<AlarmRule> alarms,
-        List<WebhookRule> webhooks) {
+        List<WebhookRule> webhooks,
+        List<HistoryRule> history) {
     /** The rules of a system that has never been given any. */
     public static final RuleSet NONE =
-            new RuleSet("none", DeviceRules.NONE, List.of(), List.of(), List.of(), List.of());
+            new RuleSet("none", DeviceRules.NONE, List.of(), List.of(), List.of(), List.of(), List.of());
 
     /** The maximum number of rules under each key that a tracker reads, because it tests all of them for each message. */
     private static final int MAX_EVENT_RULES = 100;
@@ -52,7 +54,8 @@ public record RuleSet(
                     named(document, "collections", (name, entry) -> CollectionRule.read(name, entry, parser)),
                     named(document, "silence", (name, entry) -> SilenceRule.read(name, entry, parser)),
                     named(document, "alarms", (name, entry) -> AlarmRule.read(name, entry, collections)),
-                    named(document.limitSize("webhooks", WebhookRule.MAX_WEBHOOKS), "webhooks", WebhookRule::read));
+                    named(document.limitSize("webhooks", WebhookRule.MAX_WEBHOOKS), "webhooks", WebhookRule::read),
+                    named(document.limitSize("history", HistoryRule.MAX_RULES), "history", HistoryRule::read));
             AlarmRule.checkTotalCost(rules.alarms, document);
             document.refuseUnknownKeys();
             return rules;

@@ -16,6 +16,8 @@ import io.hereabouts.console.Console;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
@@ -308,7 +310,8 @@ class RulesIT {
 
     private URI startConsole() throws Exception {
         ConsoleConfig config = ConsoleConfig.of(settings, cluster.kafka, Map.of());
-        return cluster.add(Console.launch(config, world, world::apply, new SimpleMeterRegistry()))
+        HistoryQueries history = new HistoryQueries(cluster.add(HistoryDatabase.embedded(settings.data())));
+        return cluster.add(Console.launch(config, world, world::apply, history, new SimpleMeterRegistry()))
                 .url();
     }
 

@@ -11,6 +11,8 @@ import io.hereabouts.cli.admin.StateCommand;
 import io.hereabouts.console.Console;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
@@ -153,8 +155,9 @@ class StateApiIT {
                 new TreeSet<>(List.of(Category.of("depot")))))));
         world.apply(ChangeSet.upsert(
                 IntStream.range(10, 45).mapToObj(StateApiIT::road).toList()));
-        console = STARTED.add(
-                        Console.launch(ConsoleConfig.of(settings, kafka, Map.of()), world, changes -> {}, METRICS))
+        HistoryQueries history = new HistoryQueries(STARTED.add(HistoryDatabase.embedded(directory)));
+        console = STARTED.add(Console.launch(
+                        ConsoleConfig.of(settings, kafka, Map.of()), world, changes -> {}, history, METRICS))
                 .url();
         admin = as("admin");
     }

@@ -35,7 +35,8 @@ public final class RuleKeys {
         return NUMBER.matcher(text).matches() && Double.parseDouble(text) > 0;
     }
 
-    static TopicFilter topic(StrictObject entry) {
+    /** Reads the key {@code topic}, whose default is {@code #}. Any problem is recorded in the entry. */
+    public static TopicFilter topic(StrictObject entry) {
         return entry.parsed("topic", text -> {
                     if (text.startsWith("$")) {
                         throw new IllegalArgumentException("begins with '$', but devices cannot publish there");

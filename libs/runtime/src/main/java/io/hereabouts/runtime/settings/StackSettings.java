@@ -49,6 +49,8 @@ public interface StackSettings {
 
     Webhooks webhooks();
 
+    History history();
+
     Positions positions();
 
     World world();
@@ -475,6 +477,13 @@ public interface StackSettings {
         /** The time for which an entity is where its last fix says, counted from the fix's own time. */
         @WithDefault("5m")
         Duration maxAge();
+    }
+
+    /** The settings of the recorder. The rules say which messages it records. */
+    interface History {
+        /** The time for which events and visits are kept after their arrival, in whole days. */
+        @WithDefault("90d")
+        Duration keepEvents();
     }
 
     /** The settings of the trackers for the webhooks in the rules. */

@@ -64,7 +64,7 @@ public record PostgisConnection(String url, String user, String password, int co
      *
      * @param defaults properties for the driver, which the URL's parameters override
      */
-    DataSource dataSource(Properties defaults) {
+    public DataSource dataSource(Properties defaults) {
         Properties properties = new Properties();
         properties.putAll(defaults);
         if (!user.isEmpty()) {
@@ -81,6 +81,15 @@ public record PostgisConnection(String url, String user, String password, int co
             }
         }
         return new DriverDataSource(address(url), Driver.class.getName(), properties, null, null);
+    }
+
+    /** Returns the driver properties that are common to all connections to this database. */
+    public Properties driverProperties() {
+        Properties properties = new Properties();
+        properties.setProperty("connectTimeout", Long.toString(Math.max(1, connectTimeout.toSeconds())));
+        properties.setProperty("tcpKeepAlive", "true");
+        properties.setProperty("ApplicationName", "hereabouts");
+        return properties;
     }
 
     private static String address(String url) {

@@ -46,7 +46,7 @@ final class Transactions implements AutoCloseable {
     /** Returns a Flyway instance that is configured with the migrations of the schema {@code hereabouts}. */
     static Flyway schema(PostgisConnection target) {
         return Flyway.configure()
-                .dataSource(target.dataSource(properties(target)))
+                .dataSource(target.dataSource(target.driverProperties()))
                 .locations("classpath:io/hereabouts/world/postgis/migration")
                 .schemas("hereabouts")
                 .placeholderReplacement(false)
@@ -70,7 +70,7 @@ final class Transactions implements AutoCloseable {
         config.setIsolateInternalQueries(true);
         config.setPoolName("hereabouts-world");
         config.setInitializationFailTimeout(-1);
-        Properties properties = properties(target);
+        Properties properties = target.driverProperties();
         if (!limit.isZero()) {
             // The server's statement timeout does not help if the server no longer responds at all.
             properties.setProperty(
@@ -83,17 +83,6 @@ final class Transactions implements AutoCloseable {
         config.setConnectionInitSql(
                 "SET jit = off; SET plan_cache_mode = force_generic_plan; SET statement_timeout = " + limit.toMillis());
         return new Transactions(target, new HikariDataSource(config));
-    }
-
-    /** Returns the driver properties that are common to all connections to the world model's database. */
-    static Properties properties(PostgisConnection target) {
-        Properties properties = new Properties();
-        properties.setProperty(
-                "connectTimeout",
-                Long.toString(Math.max(1, target.connectTimeout().toSeconds())));
-        properties.setProperty("tcpKeepAlive", "true");
-        properties.setProperty("ApplicationName", "hereabouts");
-        return properties;
     }
 
     private enum Mode {

@@ -78,7 +78,7 @@ final class VersionListener implements AutoCloseable {
      * must poll for changes before it waits.
      */
     private void connect() throws SQLException {
-        Connection made = target.dataSource(Transactions.properties(target)).getConnection();
+        Connection made = target.dataSource(target.driverProperties()).getConnection();
         connection = made;
         try (Statement statement = made.createStatement()) {
             statement.execute("LISTEN hereabouts_world");

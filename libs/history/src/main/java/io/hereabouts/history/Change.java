@@ -1,0 +1,75 @@
+package io.hereabouts.history;
+
+import io.hereabouts.model.geofence.Location;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The effect of one Kafka record on the tables. The component {@code arrived} is the timestamp of that record. */
+sealed interface Change {
+
+    /**
+     * A publication to store.
+     *
+     * @param hash distinguishes the publications of an entity that have the same time
+     * @param json the payload if it is JSON
+     * @param rawPayload any other payload
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Messages are compared only by their keys.
+    record Message(
+            Segment.Key segment,
+            String entity,
+            Instant time,
+            long hash,
+            long offset,
+            Instant arrived,
+            @Nullable Location location,
+            String topic,
+            @Nullable String json,
+            byte @Nullable [] rawPayload)
+            implements Change {
+
+        static final List<String> COLUMNS = List.of(
+                "entity",
+                "time",
+                "hash",
+                "kafka_offset",
+                "arrived",
+                "lon",
+                "lat",
+                "replayed",
+                "topic",
+                "payload",
+                "raw_payload");
+
+        /** Returns the values of {@link #COLUMNS}. */
+        List<@Nullable Object> values() {
+            Double lon = location == null ? null : location.lon();
+            Double lat = location == null ? null : location.lat();
+            return Arrays.asList(
+                    entity, time, hash, offset, arrived, lon, lat, segment.replayed(), topic, json, rawPayload);
+        }
+
+        /** Returns the values that are the same in all duplicates of the publication. */
+        List<Object> key() {
+            return List.of(entity, time, hash);
+        }
+    }
+
+    /**
+     * An event of the tracker to store, which may also begin or end a visit.
+     *
+     * @param hash distinguishes the events of an entity that have the same time
+     * @param json the event as subscribers have received it; null if the event only begins or ends a visit
+     */
+    record Event(RecordedEvent details, long hash, Instant arrived, @Nullable Location location, @Nullable String json)
+            implements Change {}
+
+    /**
+     * A request to delete the history of the entities with the ids from {@code first} to {@code last}.
+     *
+     * @param requested the time of the request; messages that have arrived later are kept
+     */
+    record Erasure(String first, String last, Instant requested, Instant arrived) implements Change {}
+}

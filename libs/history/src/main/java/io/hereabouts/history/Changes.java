@@ -1,0 +1,198 @@
+package io.hereabouts.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.event.FixOrder;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.rules.history.HistoryRule;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.kafka.WillHeader;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.PublicationBytes;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Decides how the records of the Kafka topics {@code publications} and {@code events} change the tables. Immutable. */
+final class Changes {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int EXCERPT_LENGTH = 256;
+
+    private final UserPropertyNames names;
+
+    Changes(UserPropertyNames names) {
+        this.names = names;
+    }
+
+    /**
+     * Returns the effect of a record, or null if it has none.
+     *
+     * @param isPending tells whether the record is still to be recorded for a rule
+     */
+    @Nullable
+    Change of(ConsumerRecord<byte[], byte[]> record, RecordedTopic source, Predicate<HistoryRule> isPending)
+            throws UndecodableException {
+        if (record.key().length == 0 || record.value() == null) {
+            throw new UndecodableException("the record has no key or no value");
+        }
+        if (!(Keys.isEntity(record.key()) || Keys.isForgetPrefix(record.key()))
+                || RerouteHeader.isIn(record.headers())) {
+            return null;
+        }
+        try {
+            String topic = PublicationBytes.topic(record.value());
+            if (topic.equals(TrackerTopics.ERASE)) {
+                return erasure(record, source.isEvents());
+            }
+            if (source.isEvents()) {
+                return event(record);
+            }
+            List<HistoryRule> matching = new ArrayList<>(1);
+            boolean isWanted = false;
+            for (HistoryRule rule : source.rules()) {
+                if (rule.topic().matches(topic)) {
+                    matching.add(rule);
+                    isWanted |= isPending.test(rule);
+                }
+            }
+            return isWanted && !topic.startsWith(TrackerTopics.DOCTOR) ? message(record, matching) : null;
+        } catch (IllegalArgumentException | IOException e) {
+            throw new UndecodableException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private @Nullable Change message(ConsumerRecord<byte[], byte[]> record, List<HistoryRule> rules)
+            throws UndecodableException {
+        Publication publication = Framing.decode(record.value(), Publication.class);
+        if (publication.getGeofence() != null) {
+            return null;
+        }
+        boolean isReplayed = ReplayedProperty.isIn(publication, names);
+        long time = EventTimeProperty.timeOf(publication, names);
+        if (!isReplayed && FixOrder.isAhead(time, record.timestamp())) {
+            time = Math.min(publication.getEventTime(), record.timestamp());
+        }
+        String entity = entityOf(record);
+        byte[] payload = payloadOf(publication);
+        String json = JsonPayloads.textOf(payload);
+        Hasher identity = Hashing.farmHashFingerprint64().newHasher(128).putLong(time);
+        if (isReplayed && !publication.getEdge().isEmpty()) {
+            // An edge gives a new publication id to each message, even if the same file is replayed again.
+            identity.putString(entity + '\0' + publication.getTopic() + '\0', UTF_8)
+                    .putBytes(payload);
+            Optional.ofNullable(locationOf(publication))
+                    .ifPresent(at -> identity.putDouble(at.lon()).putDouble(at.lat()));
+        } else {
+            identity.putString(publication.getPublicationId(), UTF_8);
+        }
+        Instant arrived = Instant.ofEpochMilli(record.timestamp());
+        return new Change.Message(
+                Segment.Key.of(rules, arrived, isReplayed),
+                entity,
+                timeOf(Timestamps.inRange(time)),
+                identity.hash().asLong(),
+                record.offset(),
+                arrived,
+                // The location of a will can be as old as its connection, so it is not part of the track.
+                WillHeader.isIn(record.headers()) ? null : locationOf(publication),
+                publication.getTopic(),
+                json,
+                json == null ? payload : null);
+    }
+
+    private static Change event(ConsumerRecord<byte[], byte[]> record) throws UndecodableException, IOException {
+        Publication publication = Framing.decode(record.value(), Publication.class);
+        byte[] payload = payloadOf(publication);
+        if (!(JSON.readTree(payload) instanceof ObjectNode members)) {
+            throw new UndecodableException("the event is not a JSON object");
+        }
+        RecordedEvent event = new RecordedEvent(
+                publication.getPublicationId(),
+                members.path("event").asText(),
+                members.path(members.has("rule") ? "rule" : "collection").asText(),
+                entityOf(record),
+                members.path("geofence").textValue(),
+                timeOf(Timestamps.parse(members.path("time").asText())),
+                members.has("since")
+                        ? timeOf(Timestamps.parse(members.path("since").asText()))
+                        : null,
+                members.path("replayed").asBoolean(),
+                members.path("distance").isNumber() ? members.path("distance").doubleValue() : null,
+                members.path("reason").textValue(),
+                members.has("payload") ? excerptOf(members.path("payload").toString()) : null);
+        // A device must not be able to hide an event by a payload that PostgreSQL cannot convert to jsonb.
+        String json = Objects.requireNonNullElseGet(
+                JsonPayloads.textOf(payload),
+                () -> members.remove(List.of("payload", "properties")).toString());
+        // If an entity is forgotten and replayed again, the tracker repeats its events with new publication ids.
+        String identity = event.replayed()
+                ? publication.getTopic() + '\0' + event.geofence() + '\0' + members.path("location")
+                : event.id();
+        return new Change.Event(
+                event,
+                Hashing.farmHashFingerprint64().hashString(identity, UTF_8).asLong(),
+                Instant.ofEpochMilli(record.timestamp()),
+                locationOf(publication),
+                TrackerTopics.isEvent(publication.getTopic()) ? json : null);
+    }
+
+    private static Change erasure(ConsumerRecord<byte[], byte[]> record, boolean isFromTracker)
+            throws UndecodableException {
+        Publication request = Framing.decode(record.value(), Publication.class);
+        boolean isPrefix = Keys.isForgetPrefix(record.key());
+        String first = isPrefix ? new String(payloadOf(request), UTF_8) : entityOf(record);
+        return new Change.Erasure(
+                first,
+                isPrefix ? first + Character.toString(Character.MAX_CODE_POINT) : first,
+                Instant.ofEpochMilli(isFromTracker ? request.getEventTime() : record.timestamp()),
+                Instant.ofEpochMilli(record.timestamp()));
+    }
+
+    private static String entityOf(ConsumerRecord<byte[], byte[]> record) {
+        return EntityId.of(new String(record.key(), UTF_8)).value();
+    }
+
+    private static Instant timeOf(OptionalLong millis) throws UndecodableException {
+        return Instant.ofEpochMilli(
+                millis.orElseThrow(() -> new UndecodableException("expected a time in the years 0000 to 9999")));
+    }
+
+    private static @Nullable Location locationOf(Publication publication) {
+        LonLat at = publication.getLocation();
+        return at == null ? null : new Location(at.getLon(), at.getLat());
+    }
+
+    private static byte[] payloadOf(Publication publication) {
+        byte[] payload = new byte[publication.getPayload().remaining()];
+        publication.getPayload().duplicate().get(payload);
+        return payload;
+    }
+
+    private static String excerptOf(String text) {
+        return text.codePointCount(0, text.length()) <= EXCERPT_LENGTH
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, EXCERPT_LENGTH)) + "…";
+    }
+}

@@ -1,0 +1,53 @@
+package io.hereabouts.history;
+
+import com.zaxxer.hikari.HikariConfig;
+import java.io.IOException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The differences between PostGIS and SQLite. All other SQL is the same for both. The {@code toString} of an
+ * implementation names its database for error messages. Implementations are immutable.
+ */
+sealed interface Dialect permits PostgisDialect, SqliteDialect {
+
+    String MIGRATIONS = "classpath:io/hereabouts/history/";
+
+    /** Creates or upgrades the tables. */
+    void migrate() throws IOException;
+
+    /** Returns the settings of the connection pool for queries, whose statements must end within the timeout. */
+    HikariConfig readers(Duration timeout);
+
+    HikariConfig writers();
+
+    /** Begins a transaction that only reads, and that should be interrupted when the condition becomes true. */
+    void beginRead(Sql sql, BooleanSupplier isOverdue) throws SQLException;
+
+    void beginWrite(Sql sql) throws SQLException;
+
+    void commit(Sql sql) throws SQLException;
+
+    /** Returns the value that the driver stores in a column for times. */
+    Object fromTime(Instant time);
+
+    @Nullable
+    Instant toTime(ResultSet row, int column) throws SQLException;
+
+    void createSegment(Sql sql, String table) throws SQLException;
+
+    void dropSegment(Sql sql, String table) throws SQLException;
+
+    /** Loads messages into a segment in bulk. A message replaces any earlier message with the same key. */
+    void load(Sql sql, String table, List<Change.Message> messages) throws SQLException;
+
+    /** Returns a condition that is true for every row of a segment, and that lets an index find a range of times. */
+    String anyEntity(String table);
+
+    HistoryException.Reason classify(SQLException failure);
+}

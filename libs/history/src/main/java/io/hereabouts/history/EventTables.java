@@ -1,0 +1,108 @@
+package io.hereabouts.history;
+
+import io.hereabouts.history.Change.Erasure;
+import io.hereabouts.history.Change.Event;
+import io.hereabouts.model.geofence.Location;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the tables {@code events} and {@code visits}. Stateless. */
+final class EventTables {
+
+    /** The number of expired rows that one transaction deletes. The recorder may have to wait for that transaction. */
+    private static final int ROWS_PER_DELETE = 5_000;
+
+    private static final String ENTER = "enter";
+    private static final String EXIT = "exit";
+
+    private EventTables() {}
+
+    /** Stores events, which must be in order for each entity. An exit alone is enough to store its visit. */
+    static void insert(Sql sql, List<Event> events) throws SQLException {
+        sql.batch(
+                """
+                INSERT INTO events (entity, time, hash, publication_id, event, rule, geofence, since, lon, lat,
+                    distance, reason, replayed, arrived, excerpt, payload)
+                VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+                ON CONFLICT (entity, time, hash) DO UPDATE SET arrived = excluded.arrived""",
+                events.stream().filter(event -> event.json() != null).toList(),
+                EventTables::eventRow);
+        sql.batch(
+                """
+                INSERT INTO visits (entity, entered, geofence, collection, replayed, exited, arrived)
+                VALUES (?, ?, ?, ?, ?, ?, ?)
+                ON CONFLICT (entity, entered, geofence, collection, replayed)
+                DO UPDATE SET exited = excluded.exited, arrived = excluded.arrived""",
+                events.stream()
+                        .filter(event ->
+                                List.of(ENTER, EXIT).contains(event.details().event()))
+                        .toList(),
+                EventTables::visitRow);
+    }
+
+    private static List<?> eventRow(Event change) {
+        RecordedEvent event = change.details();
+        Location at = change.location();
+        return Arrays.<@Nullable Object>asList(
+                event.entity(),
+                event.time(),
+                change.hash(),
+                event.id(),
+                event.event(),
+                event.rule(),
+                event.geofence(),
+                event.since(),
+                at == null ? null : at.lon(),
+                at == null ? null : at.lat(),
+                event.distance(),
+                event.reason(),
+                event.replayed(),
+                change.arrived(),
+                event.payload(),
+                change.json());
+    }
+
+    private static List<?> visitRow(Event change) {
+        RecordedEvent event = change.details();
+        Instant exited = event.event().equals(EXIT) ? event.time() : null;
+        return Arrays.<@Nullable Object>asList(
+                event.entity(),
+                event.since(),
+                event.geofence(),
+                event.rule(),
+                event.replayed(),
+                exited,
+                change.arrived());
+    }
+
+    static void erase(Sql sql, List<Erasure> erasures) throws SQLException {
+        for (String table : List.of("events", "visits")) {
+            sql.batch(
+                    "DELETE FROM " + table + " WHERE entity BETWEEN ? AND ? AND arrived <= ?",
+                    erasures,
+                    erasure -> List.of(erasure.first(), erasure.last(), erasure.arrived()));
+        }
+    }
+
+    /**
+     * Deletes some of the events and visits that have expired, except the live visits that have not ended.
+     * Returns false if there was nothing to delete.
+     */
+    static boolean deleteExpired(Sql sql, Instant now) throws SQLException {
+        Instant before = Recording.all(sql).stream()
+                .filter(Recording::isEvents)
+                .findAny()
+                .map(events -> events.keptSince(now))
+                .orElse(Instant.EPOCH);
+        return delete(sql, "events", "arrived < ?", before)
+                || delete(sql, "visits", "arrived < ? AND (exited IS NOT NULL OR replayed)", before);
+    }
+
+    private static boolean delete(Sql sql, String table, String condition, Instant before) throws SQLException {
+        String some = "SELECT id FROM " + table + " WHERE " + condition + " LIMIT " + ROWS_PER_DELETE;
+        return sql.update("DELETE FROM " + table + " WHERE id IN (" + some + ")", before) > 0;
+    }
+}

@@ -1,0 +1,155 @@
+package io.hereabouts.history;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.hereabouts.history.HistoryException.Reason;
+import io.hereabouts.runtime.ops.Causes;
+import io.hereabouts.world.postgis.PostgisConnection;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.flywaydb.core.api.FlywayException;
+
+/**
+ * The database that stores the history. The first transaction connects to it and creates the tables, so a process
+ * starts even if the database does not work. Queries and the recorder have separate connection pools, so that neither
+ * can starve the other. Thread-safe.
+ */
+public final class HistoryDatabase implements AutoCloseable {
+
+    /** The maximum number of concurrent queries. A further query waits for a connection. */
+    public static final int QUERY_CONNECTIONS = 6;
+
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
+
+    interface Query<T> {
+        T run(Sql sql) throws SQLException;
+    }
+
+    interface Update {
+        void run(Sql sql) throws SQLException;
+    }
+
+    private final Dialect dialect;
+    private final Duration queryTimeout;
+    private final HikariDataSource readers;
+    private final HikariDataSource writers;
+    private boolean isMigrated;
+
+    HistoryDatabase(Dialect dialect, Duration queryTimeout) {
+        this.dialect = dialect;
+        this.queryTimeout = queryTimeout;
+        HikariConfig forQueries = dialect.readers(queryTimeout);
+        forQueries.setMaximumPoolSize(QUERY_CONNECTIONS);
+        this.readers = pool("hereabouts-history-queries", forQueries);
+        this.writers = pool("hereabouts-history-recorder", dialect.writers());
+    }
+
+    /** Returns the history in the schemas {@code history} and {@code history_data}, which processes can share. */
+    public static HistoryDatabase postgis(PostgisConnection connection) {
+        return new HistoryDatabase(new PostgisDialect(connection), QUERY_TIMEOUT);
+    }
+
+    /** Returns the history in the SQLite file {@code history.db} of a directory, which need not exist yet. */
+    public static HistoryDatabase embedded(Path directory) {
+        return new HistoryDatabase(new SqliteDialect(directory.resolve("history.db")), QUERY_TIMEOUT);
+    }
+
+    private static HikariDataSource pool(String name, HikariConfig config) {
+        config.setPoolName(name);
+        config.setMinimumIdle(0);
+        config.setInitializationFailTimeout(-1);
+        return new HikariDataSource(config);
+    }
+
+    /** Returns whether several processes can use this database, so that their recorders divide the partitions. */
+    public boolean isShared() {
+        return dialect instanceof PostgisDialect;
+    }
+
+    /** Runs a query that sees one snapshot of the tables, and that has a deadline. */
+    <T> T read(Query<T> query) throws HistoryException {
+        migrate();
+        long deadline = System.nanoTime() + queryTimeout.toNanos();
+        return transaction(readers, () -> System.nanoTime() - deadline > 0, sql -> {
+            dialect.beginRead(sql, sql.isOverdue());
+            return query.run(sql);
+        });
+    }
+
+    void write(Update update) throws HistoryException {
+        var unused = writeAndGet(sql -> {
+            update.run(sql);
+            return true;
+        });
+    }
+
+    <T> T writeAndGet(Query<T> update) throws HistoryException {
+        migrate();
+        return transaction(writers, () -> false, sql -> {
+            dialect.beginWrite(sql);
+            return update.run(sql);
+        });
+    }
+
+    private <T> T transaction(HikariDataSource pool, BooleanSupplier isOverdue, Query<T> work) throws HistoryException {
+        try (Connection connection = pool.getConnection()) {
+            Sql sql = new Sql(connection, dialect, isOverdue);
+            try {
+                T result = work.run(sql);
+                dialect.commit(sql);
+                return result;
+            } catch (SQLException | RuntimeException e) {
+                rollBack(pool, sql);
+                throw e;
+            }
+        } catch (SQLException e) {
+            throw failure(reasonOf(e), e);
+        }
+    }
+
+    private static void rollBack(HikariDataSource pool, Sql sql) {
+        try {
+            sql.update("ROLLBACK");
+        } catch (SQLException e) {
+            pool.evictConnection(sql.connection());
+        }
+    }
+
+    private synchronized void migrate() throws HistoryException {
+        try {
+            if (!isMigrated) {
+                dialect.migrate();
+                isMigrated = true;
+            }
+        } catch (FlywayException | IOException e) {
+            throw failure(Reason.UNAVAILABLE, e);
+        }
+    }
+
+    private Reason reasonOf(SQLException failure) {
+        if (failure instanceof SQLTimeoutException) {
+            return Reason.TIMED_OUT;
+        }
+        return failure instanceof SQLTransactionRollbackException ? Reason.CONFLICT : dialect.classify(failure);
+    }
+
+    private HistoryException failure(Reason reason, Exception cause) {
+        Throwable root = Causes.rootOf(cause);
+        String message = reason == Reason.TIMED_OUT
+                ? "the query takes more than " + queryTimeout.toSeconds() + " s; choose a shorter time range"
+                : dialect + " has failed: " + (root instanceof SQLException ? root.getMessage() : root);
+        return new HistoryException(reason, message, cause);
+    }
+
+    @Override
+    public void close() {
+        readers.close();
+        writers.close();
+    }
+}

@@ -1,0 +1,293 @@
+package io.hereabouts.history;
+
+import static java.util.Objects.requireNonNull;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Location;
+import java.nio.ByteBuffer;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers questions about the recorded history. All time ranges are in event time. Each method blocks, and throws a
+ * {@link HistoryException} if the database is unavailable or the query takes more than 10 s. A parameter that is null
+ * sets no condition. A {@code limit} must be at least 1, and bounds the memory that a method needs. Thread-safe.
+ */
+public final class HistoryQueries {
+
+    /** The size of the largest payload that a query reads, which is also the largest that an expression can read. */
+    private static final int MAX_PAYLOAD_BYTES = 64 << 10;
+
+    /**
+     * A stay of an entity in a geofence of a collection.
+     *
+     * @param left null while the entity is inside, and if its replay has ended inside
+     */
+    public record Visit(
+            Cursor cursor,
+            String entity,
+            String geofence,
+            String collection,
+            Instant entered,
+            @Nullable Instant left,
+            boolean replayed) {}
+
+    /** The fixes of one entity in an area: the times of the first and the last, and their number. */
+    public record Presence(String entity, Instant first, Instant last, long fixes) {}
+
+    /** The values of a field in the step of a series that begins at {@code time}. */
+    public record Step(Instant time, long count, double mean, double min, double max) {}
+
+    public record ListedEvent(Cursor cursor, RecordedEvent event) {}
+
+    /** The conditions that select visits. A visit is selected if it overlaps the range. */
+    public record VisitSelection(
+            TimeRange range, @Nullable EntityId entity, @Nullable EntityId geofence, @Nullable String collection) {}
+
+    /**
+     * The conditions that select events.
+     *
+     * @param entity the entity of an event, or its geofence
+     * @param arrivedSince the earliest time at which Kafka has stored an event
+     */
+    public record EventSelection(
+            TimeRange range, @Nullable EntityId entity, @Nullable String rule, @Nullable Instant arrivedSince) {}
+
+    private final HistoryDatabase database;
+
+    public HistoryQueries(HistoryDatabase database) {
+        this.database = database;
+    }
+
+    /** Returns the fixes of an entity, the oldest first. A page also ends at about 4 MiB of payloads. */
+    public Page<TrackPoint> track(EntityId entity, TimeRange range, @Nullable Cursor after, int limit)
+            throws HistoryException {
+        String columns = "time, kafka_offset, lon, lat, topic, " + bounded("payload") + ", " + bounded("raw_payload");
+        // The range is narrowed to the cursor, because SQLite uses only one lower bound to search an index.
+        boolean isInside = after != null
+                && after.time().isAfter(range.from())
+                && after.time().isBefore(range.to());
+        TimeRange rest = isInside ? new TimeRange(requireNonNull(after).time(), range.to()) : range;
+        return database.read(sql -> {
+            TrackPage page = new TrackPage(limit);
+            for (Segment segment : Segment.during(sql, rest)) {
+                if (!page.reaches(segment.first())) {
+                    break;
+                }
+                Select query = new Select(columns, segment.table())
+                        .where("entity = ? AND lon IS NOT NULL", entity.value())
+                        .during(rest);
+                if (after != null) {
+                    query.where(
+                            "time > ? OR (time = ? AND kafka_offset > ?)",
+                            after.time(),
+                            after.time(),
+                            after.sequence());
+                }
+                sql.scan(query.then("ORDER BY time, kafka_offset LIMIT " + (limit + 1)), row -> {
+                    byte[] raw = row.getBytes(7);
+                    return page.offer(new TrackPoint(
+                            new Cursor(sql.time(row, 1), row.getLong(2)),
+                            new Location(row.getDouble(3), row.getDouble(4)),
+                            row.getString(5),
+                            row.getString(6),
+                            raw == null ? null : ByteBuffer.wrap(raw).asReadOnlyBuffer(),
+                            segment.replayed()));
+                });
+            }
+            return page.toPage();
+        });
+    }
+
+    private static String bounded(String column) {
+        return "CASE WHEN octet_length(" + column + ") <= " + MAX_PAYLOAD_BYTES + " THEN " + column + " END";
+    }
+
+    /**
+     * Returns the entities that had a fix in an area, ordered by id.
+     *
+     * @param after the last entity id of the previous page
+     */
+    public Page<Presence> entities(Area area, TimeRange range, @Nullable String after, int limit)
+            throws HistoryException {
+        return database.read(sql -> {
+            NavigableMap<String, LongSummaryStatistics> found = new TreeMap<>();
+            new MessageSelection(range, null, area, null).scan(sql, "entity", row -> {
+                String entity = row.getString(2);
+                if (after == null || entity.compareTo(after) > 0) {
+                    found.computeIfAbsent(entity, id -> new LongSummaryStatistics())
+                            .accept(sql.time(row, 1).toEpochMilli());
+                    if (found.size() > limit + 1) {
+                        found.pollLastEntry();
+                    }
+                }
+                return true;
+            });
+            List<Presence> entities = new ArrayList<>();
+            found.forEach((entity, times) -> entities.add(new Presence(
+                    entity,
+                    Instant.ofEpochMilli(times.getMin()),
+                    Instant.ofEpochMilli(times.getMax()),
+                    times.getCount())));
+            return Page.first(limit, entities);
+        });
+    }
+
+    /**
+     * Summarizes a numeric field of JSON payloads in steps of equal length, which are counted from 1970-01-01T00:00Z.
+     * Steps without a value are omitted. The caller must limit the number of steps in the range.
+     *
+     * @param field a name such as {@code speed}, a path such as {@code engine.rpm}, or {@code .} for the whole payload
+     * @param step at least 1 ms
+     */
+    public List<Step> series(MessageSelection messages, String field, Duration step) throws HistoryException {
+        long millis = step.toMillis();
+        return database.read(sql -> {
+            SortedMap<Long, DoubleSummaryStatistics> steps = new TreeMap<>();
+            messages.scan(sql, bounded("payload"), row -> {
+                String json = row.getString(2);
+                long start = Math.floorDiv(sql.time(row, 1).toEpochMilli(), millis) * millis;
+                if (json != null) {
+                    JsonPayloads.numberOf(json, field)
+                            .ifPresent(value -> steps.computeIfAbsent(start, absent -> new DoubleSummaryStatistics())
+                                    .accept(value));
+                }
+                return true;
+            });
+            List<Step> series = new ArrayList<>();
+            steps.forEach((start, values) -> series.add(new Step(
+                    Instant.ofEpochMilli(start),
+                    values.getCount(),
+                    values.getAverage(),
+                    values.getMin(),
+                    values.getMax())));
+            return series;
+        });
+    }
+
+    /** Returns visits, the oldest first. A replayed visit without an exit overlaps only the time at which it began. */
+    public Page<Visit> visits(VisitSelection visits, @Nullable Cursor after, int limit) throws HistoryException {
+        Instant from = visits.range().from();
+        Select query = new Select("entered, id, entity, geofence, collection, exited, replayed", "visits")
+                .whereGiven("entity = ?", visits.entity())
+                .whereGiven("geofence = ?", visits.geofence())
+                .whereGiven("collection = ?", visits.collection())
+                .where("entered < ?", visits.range().to())
+                .where("entered >= ? OR exited > ? OR (exited IS NULL AND NOT replayed)", from, from);
+        if (after != null) {
+            query.where("(entered, id) > (?, ?)", after.time(), after.sequence());
+        }
+        query.then("ORDER BY entered, id LIMIT " + (limit + 1));
+        return Page.first(limit, database.read(sql -> sql.list(query, row -> visit(sql, row))));
+    }
+
+    private static Visit visit(Sql sql, ResultSet row) throws SQLException {
+        Instant entered = sql.time(row, 1);
+        return new Visit(
+                new Cursor(entered, row.getLong(2)),
+                row.getString(3),
+                row.getString(4),
+                row.getString(5),
+                entered,
+                sql.optionalTime(row, 6),
+                row.getBoolean(7));
+    }
+
+    /** Returns events, the newest first. */
+    public Page<ListedEvent> events(EventSelection events, @Nullable Cursor after, int limit) throws HistoryException {
+        Select query = new Select(
+                "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt",
+                "events");
+        if (after != null) {
+            query.where("time <= ? AND (time < ? OR id < ?)", after.time(), after.time(), after.sequence());
+        }
+        if (!events.range().equals(TimeRange.ALL)) {
+            query.during(events.range());
+        }
+        if (events.entity() != null) {
+            query.where(
+                    "entity = ? OR geofence = ?",
+                    events.entity().value(),
+                    events.entity().value());
+        }
+        if (events.arrivedSince() != null) {
+            // Without the upper bound, SQLite would prefer to read all events in the order of their times.
+            query.where("arrived >= ? AND arrived < ?", events.arrivedSince(), TimeRange.ALL.to());
+        }
+        query.whereGiven("rule = ?", events.rule()).then("ORDER BY time DESC, id DESC LIMIT " + (limit + 1));
+        return Page.first(limit, database.read(sql -> sql.list(query, row -> event(sql, row))));
+    }
+
+    private static ListedEvent event(Sql sql, ResultSet row) throws SQLException {
+        RecordedEvent event = new RecordedEvent(
+                row.getString(3),
+                row.getString(4),
+                row.getString(5),
+                row.getString(6),
+                row.getString(7),
+                sql.time(row, 1),
+                sql.optionalTime(row, 8),
+                row.getBoolean(9),
+                (Double) row.getObject(10),
+                row.getString(11),
+                row.getString(12));
+        return new ListedEvent(new Cursor(event.time(), row.getLong(2)), event);
+    }
+
+    /**
+     * Returns how completely messages are recorded. Call this method before the query that it describes, so that the
+     * answer contains everything up to {@link Coverage#until}.
+     *
+     * @param topics the topic names of the messages in question; empty if they are unknown, so that all rules apply
+     */
+    public Coverage messageCoverage(@Nullable EntityId entity, Collection<String> topics, TimeRange range, Instant now)
+            throws HistoryException {
+        return database.read(sql -> {
+            List<Recording> recordings = Recording.all(sql).stream()
+                    .filter(each -> !each.isEvents()
+                            && (topics.isEmpty() || topics.stream().anyMatch(each.filter()::matches)))
+                    .toList();
+            List<TimeRange> replays = new ArrayList<>();
+            for (Segment segment : Segment.during(sql, range)) {
+                if (segment.replayed() && entity == null) {
+                    replays.add(new TimeRange(segment.first(), segment.last()));
+                } else if (segment.replayed()) {
+                    replays.addAll(span(sql, () -> new Select("time", segment.table())
+                            .whereGiven("entity = ?", entity)
+                            .during(range)));
+                }
+            }
+            return Coverage.of(sql, recordings, replays, range, now);
+        });
+    }
+
+    /** Returns how completely events and visits are recorded; see {@link #messageCoverage}. */
+    public Coverage eventCoverage(TimeRange range, Instant now) throws HistoryException {
+        return database.read(sql -> Coverage.of(
+                sql,
+                Recording.all(sql).stream().filter(Recording::isEvents).toList(),
+                span(sql, () -> new Select("time", "events").where("replayed").during(range)),
+                range,
+                now));
+    }
+
+    /** Returns the range from the first to the last time that a query selects, or no range if it selects nothing. */
+    private static List<TimeRange> span(Sql sql, Supplier<Select> times) throws SQLException {
+        List<Instant> first = sql.list(times.get().then("ORDER BY time LIMIT 1"), row -> sql.time(row, 1));
+        List<Instant> last = sql.list(times.get().then("ORDER BY time DESC LIMIT 1"), row -> sql.time(row, 1));
+        return first.isEmpty() ? List.of() : List.of(new TimeRange(first.get(0), last.get(0)));
+    }
+}

@@ -1,0 +1,103 @@
+package io.hereabouts.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.hereabouts.model.text.Decimals;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.OptionalDouble;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes payloads in JSON, and reads their numbers. Each method takes time linear in the payload. Stateless. */
+final class JsonPayloads {
+
+    private static final int MAX_DEPTH = 64;
+
+    /** Larger numbers are ignored, because their sum could overflow. Devices send them to mean "no value". */
+    private static final double MAX_MAGNITUDE = 1e200;
+
+    /** The length of the longest exponent that PostgreSQL's type numeric always accepts, as in {@code e-999}. */
+    private static final int MAX_EXPONENT_LENGTH = 5;
+
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+            // Field names are not cached, because devices could send any number of different names.
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
+    private JsonPayloads() {}
+
+    /**
+     * Returns a payload as text if it is JSON in UTF-8 that PostgreSQL can convert to jsonb, and otherwise null. A
+     * single row that cannot be converted would make queries of the views fail.
+     */
+    static @Nullable String textOf(byte[] payload) {
+        String text = new String(payload, UTF_8);
+        if (text.indexOf('\uFFFD') >= 0 && !Arrays.equals(text.getBytes(UTF_8), payload)) {
+            return null;
+        }
+        boolean hasEscapes = text.contains("\\u");
+        try (JsonParser parser = JSON.createParser(text)) {
+            do {
+                JsonToken token = parser.nextToken();
+                if (token == null
+                        || (hasEscapes && !isStorableText(parser.getText()))
+                        || (token == JsonToken.VALUE_NUMBER_FLOAT && !isStorableNumber(parser.getText()))) {
+                    return null;
+                }
+            } while (!parser.getParsingContext().inRoot());
+            return parser.nextToken() == null ? text : null;
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    private static boolean isStorableText(String text) {
+        return text.codePoints().noneMatch(c -> c == 0 || Character.getType(c) == Character.SURROGATE);
+    }
+
+    private static boolean isStorableNumber(String number) {
+        int exponent = Math.max(number.indexOf('e'), number.indexOf('E'));
+        return exponent < 0 || number.length() - exponent <= MAX_EXPONENT_LENGTH;
+    }
+
+    /**
+     * Returns the value of a field if it is a number, or a string that contains a number.
+     *
+     * @param field a name such as {@code speed}, a path such as {@code engine.rpm}, or {@code .} for the whole payload
+     */
+    static OptionalDouble numberOf(String json, String field) {
+        try (JsonParser parser = JSON.createParser(json)) {
+            parser.nextToken();
+            if (!(field.equals(".") || moveTo(parser, field)) || !Decimals.isDecimal(parser.getText())) {
+                return OptionalDouble.empty();
+            }
+            double value = Double.parseDouble(parser.getText());
+            return Math.abs(value) < MAX_MAGNITUDE ? OptionalDouble.of(value) : OptionalDouble.empty();
+        } catch (IOException e) {
+            return OptionalDouble.empty();
+        }
+    }
+
+    /** Moves the parser to a field inside the current value, or else to the end of that value. */
+    private static boolean moveTo(JsonParser parser, String field) throws IOException {
+        if (!parser.isExpectedStartObjectToken()) {
+            parser.skipChildren();
+            return false;
+        }
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            parser.nextToken();
+            boolean isParent = field.startsWith(name) && field.startsWith(".", name.length());
+            if (field.equals(name) || (isParent && moveTo(parser, field.substring(name.length() + 1)))) {
+                return true;
+            }
+            parser.skipChildren();
+        }
+        return false;
+    }
+}

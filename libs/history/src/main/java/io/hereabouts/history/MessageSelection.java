@@ -1,0 +1,59 @@
+package io.hereabouts.history;
+
+import com.google.common.collect.Lists;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Location;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+
+/**
+ * The conditions that select recorded messages. A condition that is null selects all messages. Immutable.
+ *
+ * @param area the area in which a message was published
+ * @param topic an exact topic name
+ */
+public record MessageSelection(
+        TimeRange range, @Nullable List<EntityId> entities, @Nullable Area area, @Nullable String topic) {
+
+    private static final int ENTITIES_PER_QUERY = 1_000;
+
+    /**
+     * Passes the selected messages to a visitor, in no particular order. The database finds candidates by bounding
+     * boxes, and the area makes the exact test, so both databases give the same answer as a geofence.
+     *
+     * @param column an expression that the visitor finds in column 2 of each row; the event time is in column 1
+     */
+    void scan(Sql sql, String column, Sql.RowVisitor visitor) throws SQLException {
+        Sql.RowVisitor exact = row ->
+                (area != null && !area.covers(new Location(row.getDouble(3), row.getDouble(4)))) || visitor.visit(row);
+        for (Segment segment : Segment.during(sql, range)) {
+            if (entities == null) {
+                sql.scan(candidates(segment, column).where(sql.dialect().anyEntity(segment.table())), exact);
+                continue;
+            }
+            for (List<EntityId> some : Lists.partition(entities, ENTITIES_PER_QUERY)) {
+                Object[] ids = some.stream().map(EntityId::value).toArray();
+                sql.scan(candidates(segment, column).where("entity IN " + Sql.placeholders(ids.length), ids), exact);
+            }
+        }
+    }
+
+    private Select candidates(Segment segment, String column) {
+        Select query = new Select("time, " + column + ", lon, lat", segment.table())
+                .during(range)
+                .whereGiven("topic = ?", topic);
+        if (area == null) {
+            return query;
+        }
+        List<Envelope> boxes = area.boxes();
+        return query.where(
+                "false" + " OR (lon BETWEEN ? AND ? AND lat BETWEEN ? AND ?)".repeat(boxes.size()),
+                boxes.stream()
+                        .flatMap(box -> Stream.of(box.getMinX(), box.getMaxX(), box.getMinY(), box.getMaxY()))
+                        .toArray());
+    }
+}

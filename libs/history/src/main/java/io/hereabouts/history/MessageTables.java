@@ -1,0 +1,119 @@
+package io.hereabouts.history;
+
+import com.google.common.collect.Lists;
+import io.hereabouts.history.Change.Erasure;
+import io.hereabouts.history.Change.Message;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Writes the {@link Segment}s. Each publication is in exactly one segment, that of its latest arrival. Stateless. */
+final class MessageTables {
+
+    private MessageTables() {}
+
+    static void insert(Sql sql, List<Message> messages) throws SQLException {
+        // The days are written in order, so that the later of two duplicates remains.
+        SortedMap<String, List<Message>> bySegment = new TreeMap<>();
+        messages.stream()
+                .collect(Collectors.groupingBy(Message::segment))
+                .forEach((key, ofSegment) -> bySegment.put(key.name(), ofSegment));
+        for (List<Message> ofSegment : bySegment.values()) {
+            insert(sql, ofSegment.get(0).segment(), groupedByEntity(ofSegment));
+        }
+    }
+
+    /** Puts the messages of each entity next to each other, so that the index and a track need fewer pages. */
+    private static List<Message> groupedByEntity(List<Message> messages) {
+        List<Message> grouped = new ArrayList<>(messages.size());
+        messages.stream()
+                .collect(Collectors.groupingBy(Message::entity))
+                .values()
+                .forEach(grouped::addAll);
+        return grouped;
+    }
+
+    private static void insert(Sql sql, Segment.Key key, List<Message> messages) throws SQLException {
+        Instant first = Collections.min(Lists.transform(messages, Message::time));
+        Instant last = Collections.max(Lists.transform(messages, Message::time));
+        Instant arrived = Collections.max(Lists.transform(messages, Message::arrived));
+        long id = findOrCreate(sql, key, messages.get(0));
+        for (Segment other : Segment.during(sql, new TimeRange(first, last.plusMillis(1)))) {
+            if (other.id() != id) {
+                delete(
+                        sql,
+                        other.table(),
+                        messages.stream().filter(other::mayContain).toList());
+            }
+        }
+        sql.dialect().load(sql, Segment.table(id), messages);
+        // These statements come last, because they lock the segment's row against the other recorders.
+        sql.update("UPDATE segments SET first_time = ? WHERE id = ? AND first_time > ?", first, id, first);
+        sql.update("UPDATE segments SET last_time = ? WHERE id = ? AND last_time < ?", last, id, last);
+        sql.update("UPDATE segments SET last_arrived = ? WHERE id = ? AND last_arrived < ?", arrived, id, arrived);
+    }
+
+    private static long findOrCreate(Sql sql, Segment.Key key, Message any) throws SQLException {
+        Select find = new Select("id", "segments").where("name = ?", key.name());
+        List<Long> existing = sql.list(find, row -> row.getLong(1));
+        if (!existing.isEmpty()) {
+            return existing.get(0);
+        }
+        int inserted = sql.update(
+                "INSERT INTO segments (name, topic_filters, replayed, first_time, last_time, last_arrived)"
+                        + " VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
+                key.name(),
+                key.filters(),
+                key.replayed(),
+                any.time(),
+                any.time(),
+                any.arrived());
+        long id = sql.list(find, row -> row.getLong(1)).get(0);
+        if (inserted > 0) {
+            sql.dialect().createSegment(sql, Segment.table(id));
+        }
+        return id;
+    }
+
+    /** Deletes the duplicates of these messages from a segment. */
+    static void delete(Sql sql, String table, List<Message> messages) throws SQLException {
+        sql.batch("DELETE FROM " + table + " WHERE entity = ? AND time = ? AND hash = ?", messages, Message::key);
+    }
+
+    static void erase(Sql sql, List<Erasure> erasures) throws SQLException {
+        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
+            sql.batch(
+                    "DELETE FROM " + segment.table() + " WHERE entity BETWEEN ? AND ? AND arrived <= ?",
+                    erasures,
+                    erasure -> List.of(erasure.first(), erasure.last(), erasure.requested()));
+        }
+    }
+
+    /** Drops one segment that none of its rules keeps any longer. Returns false if there is no such segment. */
+    static boolean dropExpired(Sql sql, Instant now) throws SQLException {
+        List<Recording> recordings = Recording.all(sql);
+        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
+            if (recordings.stream()
+                    .filter(recording -> segment.filters().contains(recording.filter()))
+                    .allMatch(recording -> segment.lastArrived().isBefore(recording.keptSince(now)))) {
+                sql.dialect().dropSegment(sql, segment.table());
+                // A recorder may have added newer messages since the segment was listed.
+                if (sql.update(
+                                "DELETE FROM segments WHERE id = ? AND last_arrived = ?",
+                                segment.id(),
+                                segment.lastArrived())
+                        == 0) {
+                    throw new SQLTransactionRollbackException("another recorder has changed the segment");
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,229 @@
+package io.hereabouts.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.zaxxer.hikari.HikariConfig;
+import io.hereabouts.history.Change.Message;
+import io.hereabouts.history.HistoryException.Reason;
+import io.hereabouts.world.postgis.PostgisConnection;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.BooleanSupplier;
+import javax.sql.DataSource;
+import org.flywaydb.core.Flyway;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
+import org.postgresql.copy.PGCopyOutputStream;
+
+/** Keeps the tables in the schema {@code history_data} of a PostGIS database, and loads them with {@code COPY}. */
+final class PostgisDialect implements Dialect {
+
+    private static final String SCHEMA = "history_data";
+    private static final String UNIQUE_VIOLATION = "23505";
+
+    /** A new segment has no statistics yet, so the planner would take it for tiny, and scan it once for each key. */
+    private static final String SESSION = "SET search_path = " + SCHEMA + "; SET jit = off; SET enable_seqscan = off";
+
+    /** The signature of COPY's binary format, followed by no flags and no header extension. */
+    private static final byte[] COPY_HEADER =
+            Arrays.copyOf("PGCOPY\n\377\r\n".getBytes(StandardCharsets.ISO_8859_1), 19);
+
+    private static final int COPY_NULL = -1;
+    private static final int COPY_BUFFER_BYTES = 64 << 10;
+    private static final long POSTGRES_EPOCH =
+            Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
+
+    private final PostgisConnection target;
+
+    PostgisDialect(PostgisConnection target) {
+        this.target = target;
+    }
+
+    @Override
+    public void migrate() {
+        Flyway.configure()
+                .dataSource(dataSource(Duration.ofMinutes(1)))
+                .locations(MIGRATIONS + "common", MIGRATIONS + "postgis")
+                .schemas(SCHEMA)
+                .placeholders(Map.of(
+                        "time", "timestamptz",
+                        "entity", "text COLLATE \"C\"",
+                        "serial", "bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY"))
+                .load()
+                .migrate();
+    }
+
+    @Override
+    public HikariConfig readers(Duration timeout) {
+        HikariConfig pool = pool(timeout.plusSeconds(3), "statement_timeout = " + timeout.toMillis());
+        pool.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
+        return pool;
+    }
+
+    @Override
+    public HikariConfig writers() {
+        // Without the timeout, a frozen recorder would keep its checkpoints locked against its successor.
+        HikariConfig pool = pool(Duration.ofMinutes(2), "idle_in_transaction_session_timeout = '30s'");
+        pool.setMaximumPoolSize(3);
+        return pool;
+    }
+
+    private HikariConfig pool(Duration socketTimeout, String setting) {
+        HikariConfig pool = new HikariConfig();
+        pool.setDataSource(dataSource(socketTimeout));
+        pool.setConnectionTimeout(target.connectTimeout().toMillis());
+        pool.setConnectionInitSql(SESSION + "; SET " + setting);
+        return pool;
+    }
+
+    private DataSource dataSource(Duration socketTimeout) {
+        Properties properties = target.driverProperties();
+        properties.setProperty("socketTimeout", Long.toString(socketTimeout.toSeconds()));
+        // Otherwise error messages, which are logged, would quote the payloads of messages.
+        properties.setProperty("logServerErrorDetail", "false");
+        return target.dataSource(properties);
+    }
+
+    @Override
+    public void beginRead(Sql sql, BooleanSupplier isOverdue) throws SQLException {
+        sql.connection().setAutoCommit(false);
+    }
+
+    @Override
+    public void beginWrite(Sql sql) throws SQLException {
+        sql.connection().setAutoCommit(false);
+    }
+
+    @Override
+    public void commit(Sql sql) throws SQLException {
+        sql.connection().commit();
+    }
+
+    @Override
+    public Object fromTime(Instant time) {
+        return time.atOffset(ZoneOffset.UTC);
+    }
+
+    @Override
+    public @Nullable Instant toTime(ResultSet row, int column) throws SQLException {
+        OffsetDateTime time = row.getObject(column, OffsetDateTime.class);
+        return time == null ? null : time.toInstant();
+    }
+
+    @Override
+    public void createSegment(Sql sql, String table) throws SQLException {
+        sql.update("CREATE TABLE " + table + " (PRIMARY KEY (entity, time, hash)) INHERITS (messages)");
+        sql.update("CREATE INDEX ON " + table + " USING brin (time)");
+    }
+
+    @Override
+    public void dropSegment(Sql sql, String table) throws SQLException {
+        // While the DROP waits for a long query, all other queries of this table wait behind the DROP.
+        sql.update("SET LOCAL lock_timeout = '1s'");
+        sql.update("DROP TABLE IF EXISTS " + table);
+    }
+
+    /** COPY fails at a duplicate. Duplicates are rare, so they are searched only after such a failure. */
+    @Override
+    public void load(Sql sql, String table, List<Message> messages) throws SQLException {
+        Savepoint beforeCopy = sql.connection().setSavepoint();
+        try {
+            copy(sql, table, messages);
+        } catch (SQLException e) {
+            if (!UNIQUE_VIOLATION.equals(e.getSQLState())) {
+                throw e;
+            }
+            sql.connection().rollback(beforeCopy);
+            Map<List<Object>, Message> distinct = new LinkedHashMap<>();
+            messages.forEach(message -> distinct.put(message.key(), message));
+            MessageTables.delete(sql, table, messages);
+            copy(sql, table, distinct.values());
+        }
+    }
+
+    private static void copy(Sql sql, String table, Collection<Message> messages) throws SQLException {
+        CopyIn copy = sql.connection()
+                .unwrap(PGConnection.class)
+                .getCopyAPI()
+                .copyIn("COPY " + table + " (" + String.join(", ", Message.COLUMNS) + ") FROM STDIN (FORMAT binary)");
+        try (DataOutputStream out = new DataOutputStream(new PGCopyOutputStream(copy, COPY_BUFFER_BYTES))) {
+            out.write(COPY_HEADER);
+            for (Message message : messages) {
+                out.writeShort(Message.COLUMNS.size());
+                for (Object value : message.values()) {
+                    write(out, value);
+                }
+            }
+            out.writeShort(-1);
+        } catch (IOException e) {
+            throw e.getCause() instanceof SQLException cause ? cause : new SQLException(e);
+        }
+    }
+
+    /** Writes one field in COPY's binary format: its length in bytes, and then its value. */
+    private static void write(DataOutputStream out, @Nullable Object value) throws IOException {
+        if (value == null) {
+            out.writeInt(COPY_NULL);
+        } else if (value instanceof Long number) {
+            writeLong(out, number);
+        } else if (value instanceof Double number) {
+            writeLong(out, Double.doubleToLongBits(number));
+        } else if (value instanceof Instant time) {
+            writeLong(out, (time.toEpochMilli() - POSTGRES_EPOCH) * 1_000);
+        } else if (value instanceof Boolean flag) {
+            out.writeInt(1);
+            out.writeBoolean(flag);
+        } else {
+            byte[] bytes = value instanceof String text ? text.getBytes(UTF_8) : (byte[]) value;
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        }
+    }
+
+    private static void writeLong(DataOutputStream out, long value) throws IOException {
+        out.writeInt(Long.BYTES);
+        out.writeLong(value);
+    }
+
+    @Override
+    public String anyEntity(String table) {
+        return "true";
+    }
+
+    /** Classifies by the SQLSTATEs in appendix A of the PostgreSQL manual. */
+    @Override
+    public Reason classify(SQLException failure) {
+        String state = String.valueOf(failure.getSQLState());
+        // data_exception, integrity_constraint_violation, program_limit_exceeded, and a trigger's raise_exception
+        if (state.matches("22...|23...|54000|P0001")) {
+            return Reason.REFUSED;
+        }
+        return switch (state) {
+            // serialization_failure, deadlock_detected, lock_not_available
+            case "40001", "40P01", "55P03" -> Reason.CONFLICT;
+            // query_canceled
+            case "57014" -> Reason.TIMED_OUT;
+            default -> Reason.UNAVAILABLE;
+        };
+    }
+
+    @Override
+    public String toString() {
+        return "PostGIS at " + target;
+    }
+}

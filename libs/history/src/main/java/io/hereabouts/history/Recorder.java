@@ -1,0 +1,244 @@
+package io.hereabouts.history;
+
+import static java.util.Objects.requireNonNull;
+
+import io.hereabouts.rules.history.HistoryRule;
+import io.hereabouts.rules.store.RulesFollower;
+import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.ops.Causes;
+import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the publications that the history rules select, and all events, from Kafka to a {@link HistoryDatabase}, and
+ * deletes them when they expire. The recorder has its own threads and consumer groups, so a slow or stopped database
+ * delays nothing else. Recorders with a shared database divide the partitions, and any other recorder reads all of
+ * them. Thread-safe.
+ */
+public final class Recorder implements HealthCheck, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);
+    private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private interface Step {
+        void run() throws HistoryException, ExecutionException, InterruptedException;
+    }
+
+    private final Started started = new Started();
+    private final RecorderConfig config;
+    private final HistoryDatabase database;
+    private final HistoryRule eventsRule;
+    private final Admin admin;
+    private final RulesFollower rules;
+    private final GenerationsTopic generations;
+    private final Feed messages;
+    private final Feed events;
+
+    /** The rules that this recorder has last stored in the database. Only the maintenance thread uses this field. */
+    private List<HistoryRule> storedRules = List.of();
+
+    private Instant nextExpiry = Instant.EPOCH;
+
+    private Recorder(RecorderConfig config, HistoryDatabase database, MeterRegistry metrics)
+            throws InterruptedException, TimeoutException {
+        this.config = config;
+        this.database = database;
+        this.eventsRule = new HistoryRule("events", Recording.EVENTS, config.keepEventsDays());
+        KafkaConnection kafka = config.kafka();
+        try {
+            Admin client = Admin.create(kafka.base("hereabouts-history"));
+            started.add(() -> client.close(Duration.ZERO));
+            this.admin = client;
+            this.rules = started.add(new RulesFollower(
+                    kafka, "hereabouts-history-rules", config.topics(), config.descriptors(), outcome -> {}));
+            this.generations = started.add(GenerationsTopic.follow(
+                    kafka, "hereabouts-history-generations", config.topics(), TIMEOUT, change -> {}));
+        } catch (InterruptedException | TimeoutException | RuntimeException e) {
+            started.close();
+            throw e;
+        }
+        this.messages = started.add(new Feed(started.add(new RecorderMonitor(config, "messages", metrics))));
+        this.events = started.add(new Feed(started.add(new RecorderMonitor(config, "events", metrics))));
+        repeat("hereabouts-history-supervisor", "start recording the history", this::reconcile);
+        repeat("hereabouts-history-maintenance", "delete expired history", this::maintain);
+    }
+
+    /**
+     * Reads the rules, and starts recording in the background, without waiting for the database.
+     *
+     * @param database must stay open until the recorder is closed
+     * @throws TimeoutException if Kafka does not answer
+     * @throws KafkaException if the rules cannot be read
+     */
+    public static Recorder launch(RecorderConfig config, HistoryDatabase database, MeterRegistry metrics)
+            throws InterruptedException, TimeoutException {
+        return new Recorder(config, database, metrics);
+    }
+
+    /** Returns the history rules. Of several rules with the same topic filter, the longest {@code keep} counts. */
+    private List<HistoryRule> currentRules() {
+        SortedMap<String, HistoryRule> byFilter = new TreeMap<>();
+        for (HistoryRule rule : rules.current().rules().history()) {
+            byFilter.merge(
+                    rule.topic().value(), rule, BinaryOperator.maxBy(Comparator.comparingInt(HistoryRule::keepDays)));
+        }
+        return List.copyOf(byFilter.values());
+    }
+
+    private void reconcile() throws ExecutionException, InterruptedException {
+        TopicCatalogue current = config.topics().at(generations.now().current());
+        events.follow(describe(current.events(), current.eventRecorderGroup(), List.of(eventsRule)), () -> false);
+        List<HistoryRule> wanted = currentRules();
+        if (wanted.isEmpty()) {
+            messages.close();
+            messages.monitor.onProgress(Optional.empty());
+        } else {
+            TopicCatalogue oldest = TopicAdmin.oldestGeneration(admin, current);
+            messages.follow(
+                    describe(oldest.publications(), oldest.recorderGroup(), wanted),
+                    () -> !generations.now().published().equals(oldest.generation()));
+        }
+    }
+
+    private RecordedTopic describe(String name, String group, List<HistoryRule> wanted)
+            throws ExecutionException, InterruptedException {
+        TopicDescription topic = requireNonNull(
+                admin.describeTopics(List.of(name)).allTopicNames().get().get(name));
+        return new RecordedTopic(
+                name, topic.topicId().toString(), topic.partitions().size(), group, wanted);
+    }
+
+    /** Stores changed rules, and then deletes what has expired by these rules, in short transactions. */
+    private void maintain() throws HistoryException {
+        List<HistoryRule> wanted =
+                Stream.concat(currentRules().stream(), Stream.of(eventsRule)).toList();
+        Instant now = Instant.now();
+        if (wanted.equals(storedRules) && now.isBefore(nextExpiry)) {
+            return;
+        }
+        database.write(sql -> Recording.replaceAll(sql, wanted));
+        storedRules = wanted;
+        nextExpiry = now.plus(EXPIRY_INTERVAL);
+        deleteExpired(database, now);
+    }
+
+    static void deleteExpired(HistoryDatabase database, Instant now) throws HistoryException {
+        boolean hasDeleted = true;
+        while (hasDeleted && !Thread.currentThread().isInterrupted()) {
+            hasDeleted = database.writeAndGet(
+                    sql -> MessageTables.dropExpired(sql, now) || EventTables.deleteExpired(sql, now));
+        }
+    }
+
+    /** Repeats a step on a thread of its own, periodically and after each change of the rules. */
+    private void repeat(String name, String purpose, Step step) {
+        Semaphore changes = new Semaphore(1);
+        rules.onChange(changes::release);
+        Thread thread = DaemonThreads.named(name).newThread(() -> {
+            String lastFailure = "";
+            while (!Thread.currentThread().isInterrupted()) {
+                try {
+                    var unused = changes.tryAcquire(RECONCILE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                    step.run();
+                } catch (InterruptedException e) {
+                    return;
+                } catch (HistoryException | ExecutionException | RuntimeException e) {
+                    if (!isReportedElsewhere(e) && !e.toString().equals(lastFailure)) {
+                        LOG.warn("Cannot {}, and will try again: {}", purpose, e.toString());
+                        lastFailure = e.toString();
+                    }
+                }
+            }
+        });
+        thread.start();
+        started.add(() -> {
+            thread.interrupt();
+            thread.join(TIMEOUT.toMillis());
+        });
+    }
+
+    /** Returns true for the outages of Kafka and of the database, for conflicts, and while the recorder closes. */
+    private boolean isReportedElsewhere(Exception failure) {
+        return Thread.currentThread().isInterrupted()
+                || Causes.isCausedBy(failure, RetriableException.class)
+                || (failure instanceof HistoryException history
+                        && (history.reason() == HistoryException.Reason.CONFLICT
+                                || !events.monitor.failure().isEmpty()));
+    }
+
+    /** The recording of either messages or events. Its consumer is replaced when the Kafka topic or a rule changes. */
+    private final class Feed implements AutoCloseable {
+
+        private final RecorderMonitor monitor;
+        private @Nullable RecordedTopic topic;
+        private volatile Optional<TopicFollower> follower = Optional.empty();
+
+        Feed(RecorderMonitor monitor) {
+            this.monitor = monitor;
+        }
+
+        void follow(RecordedTopic wanted, BooleanSupplier isSuperseded) {
+            if (!wanted.equals(topic)) {
+                close();
+                follower =
+                        Optional.of(new TopicRecorder(config, database, admin, wanted, isSuperseded, monitor).start());
+                topic = wanted;
+            }
+        }
+
+        Optional<String> dead() {
+            return follower.flatMap(TopicFollower::dead);
+        }
+
+        @Override
+        public void close() {
+            follower.ifPresent(TopicFollower::close);
+            follower = Optional.empty();
+            topic = null;
+        }
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return messages.dead().or(events::dead).or(rules::dead).or(generations::dead);
+    }
+
+    /** Reports the recorder as always ready, because its process must go on serving while the database fails. */
+    @Override
+    public List<String> notReady() {
+        return List.of();
+    }
+
+    @Override
+    public void close() {
+        started.close();
+    }
+}

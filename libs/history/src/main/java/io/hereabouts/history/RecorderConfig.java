@@ -1,0 +1,46 @@
+package io.hereabouts.history;
+
+import io.hereabouts.rules.history.HistoryRule;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The validated settings of a {@link Recorder}. Immutable.
+ *
+ * @param topics the Kafka topics as configured in the settings; the recorder finds the current generation itself
+ * @param keepEventsDays the days for which events and visits are kept after their arrival
+ */
+public record RecorderConfig(
+        KafkaConnection kafka,
+        TopicCatalogue topics,
+        DescriptorLimits descriptors,
+        UserPropertyNames names,
+        int keepEventsDays) {
+
+    /**
+     * Extracts the recorder's configuration from the settings.
+     *
+     * @throws InvalidSettingsException if a setting is out of range
+     */
+    public static RecorderConfig of(StackSettings settings, KafkaConnection kafka) throws InvalidSettingsException {
+        Duration keep = settings.history().keepEvents();
+        long days = keep.toDays();
+        if (days < 1 || days > HistoryRule.MAX_KEEP_DAYS || !keep.equals(Duration.ofDays(days))) {
+            throw new InvalidSettingsException(List.of("history.keep-events is " + keep.toHours()
+                    + " h, expected whole days from 1d to " + HistoryRule.MAX_KEEP_DAYS + "d"));
+        }
+        return new RecorderConfig(
+                kafka,
+                Settings.topics(settings),
+                Settings.descriptorLimits(settings),
+                new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")),
+                (int) days);
+    }
+}

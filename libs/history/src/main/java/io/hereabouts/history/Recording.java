@@ -1,0 +1,56 @@
+package io.hereabouts.history;
+
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.rules.history.HistoryRule;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A topic filter that is or was recorded. The tables refer to topic filters and not to rules, so renaming a rule has no
+ * effect on them. The messages of a removed rule are kept for the rule's last {@code keep}. Immutable.
+ *
+ * @param rule the name of the rule; null if the rule has been removed
+ */
+record Recording(TopicFilter filter, @Nullable String rule, int keepDays) {
+
+    /** The topic filter that stands for events and visits. No rule can have it, because it begins with a dollar. */
+    static final TopicFilter EVENTS = TopicFilter.parse(TrackerTopics.EVENTS + "#");
+
+    static List<Recording> all(Sql sql) throws SQLException {
+        return sql.list(
+                new Select("topic_filter, rule, keep_days", "recordings").then("ORDER BY topic_filter"),
+                row -> new Recording(TopicFilter.parse(row.getString(1)), row.getString(2), row.getInt(3)));
+    }
+
+    /** Stores the current rules, and marks all other rules as removed. */
+    static void replaceAll(Sql sql, List<HistoryRule> rules) throws SQLException {
+        sql.update("UPDATE recordings SET rule = NULL");
+        store(sql, rules, "DO UPDATE SET rule = excluded.rule, keep_days = excluded.keep_days");
+    }
+
+    /** Stores the rules whose topic filters are new. Without its row, a topic filter's segments would be dropped. */
+    static void addMissing(Sql sql, List<HistoryRule> rules) throws SQLException {
+        store(sql, rules, "DO NOTHING");
+    }
+
+    private static void store(Sql sql, List<HistoryRule> rules, String onConflict) throws SQLException {
+        sql.batch(
+                "INSERT INTO recordings VALUES (?, ?, ?) ON CONFLICT (topic_filter) " + onConflict,
+                rules,
+                rule -> List.of(rule.topic().value(), rule.name(), rule.keepDays()));
+    }
+
+    boolean isEvents() {
+        return filter.equals(EVENTS);
+    }
+
+    /** Returns the start of the oldest day of arrival, in UTC, that is still kept. */
+    Instant keptSince(Instant now) {
+        return now.minus(Duration.ofDays(keepDays)).truncatedTo(ChronoUnit.DAYS);
+    }
+}

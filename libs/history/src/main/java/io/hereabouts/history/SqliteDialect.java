@@ -1,0 +1,185 @@
+package io.hereabouts.history;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.zaxxer.hikari.HikariConfig;
+import io.hereabouts.history.Change.Message;
+import io.hereabouts.history.HistoryException.Reason;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import javax.sql.DataSource;
+import org.flywaydb.core.Flyway;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.ProgressHandler;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteDataSource;
+import org.sqlite.SQLiteErrorCode;
+
+/**
+ * Keeps the tables in a SQLite file. Its write-ahead log lets queries run beside the one writer. Times are stored as
+ * epoch milliseconds.
+ */
+final class SqliteDialect implements Dialect {
+
+    private static final int PAGE_BYTES = 4_096;
+    private static final int WRITE_CACHE_BYTES = 64 << 20;
+    private static final int ROWS_PER_INSERT = 64;
+    private static final int INSTRUCTIONS_PER_DEADLINE_CHECK = 10_000;
+    private static final long MAX_RESERVED_BYTES = 1L << 30;
+
+    private final Path file;
+
+    SqliteDialect(Path file) {
+        this.file = file.toAbsolutePath();
+    }
+
+    @Override
+    public void migrate() throws IOException {
+        Files.createDirectories(requireNonNull(file.getParent()));
+        Flyway.configure()
+                .dataSource(dataSource(new SQLiteConfig()))
+                .locations(MIGRATIONS + "common")
+                .placeholders(Map.of("time", "integer", "entity", "text", "serial", "integer PRIMARY KEY"))
+                .load()
+                .migrate();
+    }
+
+    @Override
+    public HikariConfig readers(Duration timeout) {
+        HikariConfig pool = new HikariConfig();
+        pool.setDataSource(dataSource(new SQLiteConfig()));
+        return pool;
+    }
+
+    @Override
+    public HikariConfig writers() {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setCacheSize(WRITE_CACHE_BYTES / PAGE_BYTES);
+        config.setJournalSizeLimit(2 * WRITE_CACHE_BYTES);
+        config.setTempStore(SQLiteConfig.TempStore.MEMORY);
+        HikariConfig pool = new HikariConfig();
+        pool.setDataSource(dataSource(config));
+        pool.setMaximumPoolSize(1);
+        return pool;
+    }
+
+    private DataSource dataSource(SQLiteConfig config) {
+        config.setJournalMode(SQLiteConfig.JournalMode.WAL);
+        // A power failure can undo the last transactions. That also undoes their checkpoints, so nothing is lost.
+        config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL);
+        config.setGetGeneratedKeys(false);
+        SQLiteDataSource source = new SQLiteDataSource(config);
+        source.setUrl("jdbc:sqlite:" + file.toUri());
+        return source;
+    }
+
+    @Override
+    public void beginRead(Sql sql, BooleanSupplier isOverdue) throws SQLException {
+        ProgressHandler.setHandler(
+                sql.connection().unwrap(Connection.class), INSTRUCTIONS_PER_DEADLINE_CHECK, new ProgressHandler() {
+                    @Override
+                    protected int progress() {
+                        return isOverdue.getAsBoolean() ? 1 : 0;
+                    }
+                });
+        sql.update("BEGIN");
+    }
+
+    /** Leaves a twentieth of the disk, up to 1 GiB, to the embedded Kafka broker, which would stop on a full disk. */
+    @Override
+    public void beginWrite(Sql sql) throws SQLException {
+        File disk = file.toFile();
+        // Some network file systems report no size at all.
+        if (disk.getTotalSpace() > 0) {
+            long available = disk.getUsableSpace() - Math.min(MAX_RESERVED_BYTES, disk.getTotalSpace() / 20);
+            sql.update("PRAGMA max_page_count = " + Math.max(1, (disk.length() + available) / PAGE_BYTES));
+        }
+        sql.update("BEGIN IMMEDIATE");
+    }
+
+    @Override
+    public void commit(Sql sql) throws SQLException {
+        sql.update("COMMIT");
+    }
+
+    @Override
+    public Object fromTime(Instant time) {
+        return time.toEpochMilli();
+    }
+
+    @Override
+    public @Nullable Instant toTime(ResultSet row, int column) throws SQLException {
+        long millis = row.getLong(column);
+        return millis == 0 && row.wasNull() ? null : Instant.ofEpochMilli(millis);
+    }
+
+    @Override
+    public void createSegment(Sql sql, String table) throws SQLException {
+        sql.update("CREATE TABLE " + table + " (entity text, time integer, hash integer, kafka_offset integer,"
+                + " arrived integer, lon real, lat real, replayed integer, topic text, payload text, raw_payload blob,"
+                + " UNIQUE (entity, time, hash))");
+    }
+
+    @Override
+    public void dropSegment(Sql sql, String table) throws SQLException {
+        sql.update("DROP TABLE IF EXISTS " + table);
+    }
+
+    @Override
+    public void load(Sql sql, String table, List<Message> messages) throws SQLException {
+        int whole = messages.size() - messages.size() % ROWS_PER_INSERT;
+        insert(sql, table, messages.subList(0, whole), ROWS_PER_INSERT);
+        insert(sql, table, messages.subList(whole, messages.size()), 1);
+    }
+
+    private static void insert(Sql sql, String table, List<Message> messages, int rowsPerInsert) throws SQLException {
+        String row = Sql.placeholders(Message.COLUMNS.size());
+        sql.batch(
+                "INSERT OR REPLACE INTO " + table + " (" + String.join(", ", Message.COLUMNS) + ") VALUES "
+                        + String.join(", ", Collections.nCopies(rowsPerInsert, row)),
+                Lists.partition(messages, rowsPerInsert),
+                rows -> {
+                    List<@Nullable Object> values = new ArrayList<>(rowsPerInsert * Message.COLUMNS.size());
+                    rows.forEach(message -> values.addAll(message.values()));
+                    return values;
+                });
+    }
+
+    /** Lists the entities by jumping through the segment's only index, which is cheaper than a second index. */
+    @Override
+    public String anyEntity(String table) {
+        return """
+                entity IN (WITH RECURSIVE listed (id) AS (
+                    SELECT min(entity) FROM %1$s
+                    UNION ALL SELECT (SELECT min(entity) FROM %1$s WHERE entity > id) FROM listed WHERE id IS NOT NULL)
+                SELECT id FROM listed)"""
+                .formatted(table);
+    }
+
+    @Override
+    public Reason classify(SQLException failure) {
+        return switch (SQLiteErrorCode.getErrorCode(failure.getErrorCode())) {
+            case SQLITE_CONSTRAINT, SQLITE_TOOBIG -> Reason.REFUSED;
+            case SQLITE_INTERRUPT -> Reason.TIMED_OUT;
+            default -> Reason.UNAVAILABLE;
+        };
+    }
+
+    @Override
+    public String toString() {
+        return "the SQLite file " + file;
+    }
+}

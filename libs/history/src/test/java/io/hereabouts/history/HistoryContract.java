@@ -1,0 +1,458 @@
+package io.hereabouts.history;
+
+import static io.hereabouts.history.Publications.event;
+import static io.hereabouts.history.Publications.fix;
+import static io.hereabouts.history.Publications.replayed;
+import static io.hereabouts.schemas.mqtt.TrackerTopics.ERASE;
+import static io.hereabouts.schemas.mqtt.TrackerTopics.EVENTS;
+import static io.hereabouts.schemas.mqtt.TrackerTopics.VISITS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.hereabouts.history.HistoryException.Reason;
+import io.hereabouts.history.HistoryQueries.EventSelection;
+import io.hereabouts.history.HistoryQueries.ListedEvent;
+import io.hereabouts.history.HistoryQueries.Presence;
+import io.hereabouts.history.HistoryQueries.Step;
+import io.hereabouts.history.HistoryQueries.Visit;
+import io.hereabouts.history.HistoryQueries.VisitSelection;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.rules.history.HistoryRule;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.record.Framing;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The behavior of the tables and queries in both databases. The tests choose the times at which records arrive. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class HistoryContract {
+
+    static final Instant NOON = Instant.parse("2026-05-04T12:00:00Z");
+    static final String VAN = "van/7";
+    static final HistoryRule FLEET = rule("fleet/#", 3);
+    static final HistoryRule ALL_EVENTS = new HistoryRule("events", Recording.EVENTS, 3);
+    private static final Instant LONG_AGO = Instant.parse("2017-03-01T08:00:00Z");
+
+    private final List<String> deadLetters = new ArrayList<>();
+    private Dialect dialect;
+    private HistoryDatabase database;
+    private HistoryQueries queries;
+
+    abstract Dialect newDialect(Path directory);
+
+    @BeforeAll
+    void open(@TempDir Path directory) {
+        dialect = newDialect(directory);
+        database = new HistoryDatabase(dialect, Duration.ofMinutes(1));
+        queries = new HistoryQueries(database);
+    }
+
+    @BeforeEach
+    void clear() throws Exception {
+        deadLetters.clear();
+        Recorder.deleteExpired(database, TimeRange.ALL.to());
+        database.write(sql -> {
+            for (String table : List.of("recordings", "checkpoints", "gaps", "visits")) {
+                sql.update("DELETE FROM " + table);
+            }
+        });
+    }
+
+    @AfterAll
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void shouldAnswerLikeBruteForceForLateAndDuplicateMessagesOfSeveralDays() throws Exception {
+        record Sent(String entity, Instant time, double lon, int speed, Publication publication) {}
+        Random random = new Random(17);
+        List<Sent> sent = new ArrayList<>();
+        Partition log = new Partition();
+        for (int i = 0; i < 900; i++) {
+            Instant time = NOON.minusSeconds(60L * random.nextInt(300));
+            double lon = random.nextDouble();
+            Publication publication = fix(i % 2 == 0 ? "fleet/a" : "fleet/b", time, lon, "{\"speed\": " + i + "}");
+            sent.add(new Sent("van/" + i % 5, time, lon, i, i % 3 == 0 ? replayed(publication, "") : publication));
+            Sent next = sent.get(i);
+            if (i % 7 == 6) {
+                // The duplicate replaces the original, so it also takes its place among messages with the same time.
+                sent.add(sent.remove(random.nextInt(i)));
+                log.add(day(i / 250), next.entity, next.publication);
+                next = sent.get(i);
+            }
+            log.add(day(i / 250), next.entity, next.publication);
+            if (i % 300 == 299) {
+                log.recordWith(FLEET, rule("fleet/a", 9));
+            }
+        }
+        TimeRange range = new TimeRange(NOON.minusSeconds(4 * 3_600), NOON.minusSeconds(3_600));
+        sent.removeIf(each -> each.time.isBefore(range.from()) || !each.time.isBefore(range.to()));
+        sent.sort(Comparator.comparing(Sent::time));
+
+        assertThat(track("van/1", range, 13))
+                .extracting(point -> point.location().lon())
+                .isEqualTo(sent.stream()
+                        .filter(each -> each.entity.equals("van/1"))
+                        .map(Sent::lon)
+                        .toList());
+
+        Circle circle = new Circle(new Location(0.5, 0.25), 40_000);
+        sent.removeIf(each -> !circle.covers(new Location(each.lon, 0)));
+        Page<Presence> inside = queries.entities(circle, range, "van/0", 3);
+        assertThat(inside.hasMore()).isTrue();
+        assertThat(inside.items())
+                .isEqualTo(Stream.of("van/1", "van/2", "van/3")
+                        .map(id -> {
+                            List<Sent> own = sent.stream()
+                                    .filter(each -> each.entity.equals(id))
+                                    .toList();
+                            return new Presence(id, own.get(0).time, own.get(own.size() - 1).time, own.size());
+                        })
+                        .toList());
+
+        List<EntityId> members = IntStream.range(-2_000, 3)
+                .mapToObj(i -> EntityId.of("van/" + i))
+                .toList();
+        List<Step> hours = new ArrayList<>();
+        sent.stream()
+                .filter(each -> each.speed % 5 < 3 && each.speed % 2 == 0)
+                .collect(Collectors.groupingBy(
+                        each -> each.time.truncatedTo(ChronoUnit.HOURS),
+                        TreeMap::new,
+                        Collectors.summarizingInt(Sent::speed)))
+                .forEach((hour, all) ->
+                        hours.add(new Step(hour, all.getCount(), all.getAverage(), all.getMin(), all.getMax())));
+        assertThat(queries.series(
+                        new MessageSelection(range, members, circle, "fleet/a"), "speed", Duration.ofHours(1)))
+                .hasSize(3)
+                .isEqualTo(hours);
+    }
+
+    @Test
+    void shouldStoreAReplayOverMqttOnceButKeepEqualLiveMessages() throws Exception {
+        Partition log = new Partition();
+        for (int day = 0; day < 2; day++) {
+            log.add(day(day), VAN, replayed(fix("fleet/7", LONG_AGO, 1, "1"), "edge"));
+            log.add(day(day), VAN, fix("fleet/7", NOON, 1, "2")).recordWith(FLEET);
+        }
+        assertThat(payloads(VAN)).containsExactly("1", "2", "2");
+    }
+
+    @Test
+    void shouldRecordNoMessageWithAGeofenceAndDateAMessageFromTheFutureByItsArrival() throws Exception {
+        Publication fenced = Publication.newBuilder(fix("fleet/7", NOON, 1, "1"))
+                .setGeofence("AROUND (5)")
+                .build();
+        new Partition()
+                .add(NOON, VAN, fenced)
+                .add(NOON, VAN, fix("other", NOON, 1, "2"))
+                .add(NOON, Keys.ofPublisher("client"), fix("fleet/7", NOON, 1, "3"))
+                .add(NOON, VAN, fix("fleet/7", day(900), 1, "4"))
+                .recordWith(FLEET);
+
+        assertThat(track(VAN, TimeRange.ALL, 9))
+                .extracting(TrackPoint::json, TrackPoint::time)
+                .containsExactly(tuple("4", NOON));
+        assertThat(deadLetters).isEmpty();
+    }
+
+    @Test
+    void shouldDropWholeDaysOfArrivalByTheLongestCurrentKeep() throws Exception {
+        Partition log = new Partition()
+                .add(day(0), VAN, replayed(fix("fleet/7", LONG_AGO, 1, "1"), ""))
+                .add(day(0), VAN, fix("fleet/valuable", day(0), 1, "2"))
+                .add(day(1), VAN, fix("fleet/7", day(1), 1, "3"));
+        log.recordWith(FLEET);
+        log.recordWith(FLEET, rule("+/valuable", 400));
+
+        Recorder.deleteExpired(database, day(3));
+        assertThat(payloads(VAN)).containsExactly("1", "2", "3");
+        log.recordWith(rule("+/valuable", 400));
+        Recorder.deleteExpired(database, day(4));
+        assertThat(payloads(VAN)).containsExactly("2", "3");
+        Recorder.deleteExpired(database, day(5));
+        assertThat(payloads(VAN)).containsExactly("2");
+        log.recordWith(rule("+/valuable", 1));
+        Recorder.deleteExpired(database, day(5));
+        assertThat(database.<List<Segment>>read(sql -> Segment.during(sql, TimeRange.ALL)))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldEraseOnlyEarlierHistoryAndNotRecordItAgainForANewRule() throws Exception {
+        String byPrefix = new String(Keys.forgetPrefix(), UTF_8);
+        Partition log = new Partition();
+        List.of(VAN, "van/70", "bus/ä", "busy").forEach(id -> log.add(day(0), id, fix("fleet/x", day(0), 1, "1")));
+        log.add(day(1), VAN, fix(ERASE, day(1), 0, ""))
+                .add(day(1), byPrefix, fix(ERASE, day(1), 0, "bus/"))
+                .add(day(2), VAN, fix("fleet/x", day(0), 1, "2"))
+                .recordWith(FLEET);
+        log.recordWith(FLEET, rule("#", 3));
+        // The tracker lags, so its event and its copy of the request arrive after the entity's next message.
+        new Partition()
+                .add(day(3), VAN, event(EVENTS, "enter", "site/1", NOON, NOON, ""))
+                .add(day(3), VAN, fix(ERASE, day(1), 0, ""))
+                .add(day(3), VAN, event(EVENTS, "enter", "site/2", NOON, NOON, ""))
+                .recordWith(ALL_EVENTS);
+
+        assertThat(payloads(VAN)).containsExactly("2");
+        assertThat(payloads("bus/ä")).isEmpty();
+        assertThat(payloads("van/70")).isEqualTo(payloads("busy")).hasSize(1);
+        assertThat(visits(TimeRange.ALL)).extracting(Visit::geofence).containsExactly("site/2");
+        assertThat(events(null)).containsExactly("enter site/2");
+    }
+
+    @Test
+    void shouldDeriveVisitsFromEventsAndKeepAnOpenVisitBeyondTheEvents() throws Exception {
+        Instant later = NOON.plusSeconds(60);
+        new Partition()
+                .add(day(0), VAN, event(EVENTS, "enter", "site/0", LONG_AGO, LONG_AGO, ", \"replayed\": true"))
+                .add(day(0), VAN, event(EVENTS, "enter", "site/0", LONG_AGO, LONG_AGO, ", \"replayed\": true"))
+                .add(day(0), VAN, event(VISITS, "enter", "site/1", NOON, NOON, ""))
+                .add(day(0), VAN, event(EVENTS, "exit", "site/1", NOON, later, ", \"distance\": 5"))
+                .add(day(1), VAN, event(EVENTS, "enter", "site/2", later, later, ""))
+                .recordWith(ALL_EVENTS);
+
+        assertThat(events(null)).containsExactly("enter site/2", "exit site/1", "enter site/0");
+        assertThat(events(day(1))).containsExactly("enter site/2");
+        assertThat(visits(new TimeRange(NOON.plusSeconds(30), day(1))))
+                .extracting(Visit::geofence, Visit::entered, Visit::left)
+                .containsExactly(tuple("site/1", NOON, later), tuple("site/2", later, null));
+        assertThat(queries.eventCoverage(new TimeRange(LONG_AGO, LONG_AGO.plusSeconds(60)), day(1)))
+                .isEqualTo(new Coverage(day(1), List.of(), List.of()));
+
+        Recorder.deleteExpired(database, day(4));
+        assertThat(events(null)).containsExactly("enter site/2");
+        Recorder.deleteExpired(database, day(5));
+        assertThat(events(null)).isEmpty();
+        assertThat(visits(TimeRange.ALL)).extracting(Visit::geofence).containsExactly("site/2");
+    }
+
+    @Test
+    void shouldMakeDeadLettersOfOnlyTheRecordsThatCannotBeStored() throws Exception {
+        Partition log = new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "0"));
+        log.recordWith(FLEET);
+        database.write(sql -> {
+            String table = Segment.during(sql, TimeRange.ALL).get(0).table();
+            sql.update("ALTER TABLE " + table + " ADD COLUMN extra integer CHECK (lon <> 2)");
+        });
+        for (int i = 1; i < 9; i++) {
+            log.add(NOON, VAN, fix("fleet/7", NOON, i == 1 ? 999 : 1 + i % 3, "" + i));
+        }
+        log.recordWith(FLEET);
+        log.recordWith(FLEET);
+
+        assertThat(deadLetters).containsExactly("1 undecodable", "4 refused", "7 refused");
+        assertThat(payloads(VAN)).containsExactly("0", "2", "3", "5", "6", "8");
+    }
+
+    @Test
+    void shouldFenceAWriterWhoseCheckpointHasMoved() throws Exception {
+        Partition log = new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "1"));
+        BatchWriter zombie = log.writer(FLEET);
+        var read = List.copyOf(log.records);
+        log.add(day(1), VAN, fix(ERASE, day(1), 0, "")).recordWith(FLEET);
+
+        assertThatThrownBy(() -> zombie.write(read, BatchWriter.progressAfter(read)))
+                .hasFieldOrPropertyWithValue("reason", Reason.CONFLICT);
+        assertThat(payloads(VAN)).isEmpty();
+    }
+
+    @Test
+    void shouldNameTheRangesThatAreNotRecorded() throws Exception {
+        HistoryRule rule = rule("fleet/#", 10);
+        Partition log = new Partition().add(day(0), VAN, replayed(fix("fleet/7", LONG_AGO, 1, "1"), ""));
+        for (int day = 1; day <= 4; day++) {
+            log.add(day(day), VAN, fix("fleet/7", day(day), 1, "1"));
+            if (day == 1) {
+                log.recordWith(rule);
+            }
+        }
+        log.start = 3;
+        log.recordWith(rule);
+        EntityId van = EntityId.of(VAN);
+        TimeRange week = new TimeRange(day(-1), day(6));
+        TimeRange morning = new TimeRange(LONG_AGO.minusSeconds(3_600), LONG_AGO.plusSeconds(3_600));
+
+        assertThat(queries.messageCoverage(van, List.of("fleet/7"), week, day(6)))
+                .isEqualTo(new Coverage(
+                        day(4),
+                        List.of(rule.name()),
+                        List.of(new TimeRange(day(-1), day(0)), new TimeRange(day(1), day(3)))));
+        assertThat(queries.messageCoverage(van, List.of("other"), week, day(6)))
+                .isEqualTo(new Coverage(null, List.of(), List.of(week)));
+        assertThat(queries.messageCoverage(van, List.of(), week, day(30)).notRecorded())
+                .containsExactly(week);
+        assertThat(queries.messageCoverage(van, List.of(), morning, day(6)).notRecorded())
+                .isEmpty();
+        assertThat(queries.messageCoverage(EntityId.of("van/8"), List.of(), morning, day(6))
+                        .notRecorded())
+                .containsExactly(morning);
+        database.write(sql -> Recording.replaceAll(sql, List.of()));
+        assertThat(queries.messageCoverage(van, List.of(), week, day(6)).notRecorded())
+                .endsWith(new TimeRange(day(4), day(6)));
+    }
+
+    @Test
+    void shouldBoundAPageOfATrackWithTheLargestPayloads() throws Exception {
+        Partition log = new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "x".repeat(2_000_000)));
+        IntStream.range(0, 80).forEach(i -> log.add(NOON, VAN, fix("fleet/7", NOON, 1, "x".repeat(65_536))));
+        log.recordWith(FLEET);
+
+        List<TrackPoint> page =
+                queries.track(EntityId.of(VAN), TimeRange.ALL, null, 10_000).items();
+        assertThat(page).hasSize(64);
+        assertThat(page.get(0).rawPayload()).isNull();
+        assertThat(track(VAN, TimeRange.ALL, 10_000)).hasSize(81);
+    }
+
+    @Test
+    void shouldRecordDuringAnEndlessQueryAndEndThatQueryAtItsDeadline() throws Exception {
+        Select endless = new Select(
+                "count(*)", "(WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT i FROM n) AS ones");
+        Partition log = new Partition().add(day(0), VAN, fix("fleet/7", NOON, 1, "1"));
+        log.recordWith(FLEET);
+        String table =
+                database.read(sql -> Segment.during(sql, TimeRange.ALL)).get(0).table();
+        try (HistoryDatabase impatient = new HistoryDatabase(dialect, Duration.ofMillis(500))) {
+            assertThatThrownBy(() -> impatient.read(sql -> {
+                        // This transaction now has a snapshot, and a lock on the segment.
+                        sql.update("SELECT * FROM " + table);
+                        log.add(day(0), VAN, fix("fleet/7", NOON, 1, "2"))
+                                .add(day(1), VAN, fix("fleet/7", NOON, 1, "3"));
+                        assertThatCode(() -> log.recordWith(FLEET)).doesNotThrowAnyException();
+                        return sql.list(endless, row -> row.getLong(1));
+                    }))
+                    .hasFieldOrPropertyWithValue("reason", Reason.TIMED_OUT);
+        }
+        assertThat(payloads(VAN)).containsExactly("1", "2", "3");
+    }
+
+    private List<TrackPoint> track(String entity, TimeRange range, int limit) throws HistoryException {
+        return allPages(after -> queries.track(EntityId.of(entity), range, after, limit), TrackPoint::cursor);
+    }
+
+    private List<String> payloads(String entity) throws HistoryException {
+        return track(entity, TimeRange.ALL, 100).stream()
+                .map(point -> String.valueOf(point.json()))
+                .toList();
+    }
+
+    private List<Visit> visits(TimeRange range) throws HistoryException {
+        VisitSelection visits = new VisitSelection(range, EntityId.of(VAN), null, "sites");
+        return allPages(after -> queries.visits(visits, after, 1), Visit::cursor);
+    }
+
+    private List<String> events(@Nullable Instant arrivedSince) throws HistoryException {
+        EventSelection events = new EventSelection(TimeRange.ALL, EntityId.of(VAN), "sites", arrivedSince);
+        return allPages(after -> queries.events(events, after, 1), ListedEvent::cursor).stream()
+                .map(each -> each.event().event() + " " + each.event().geofence())
+                .toList();
+    }
+
+    private interface Pages<T> {
+        Page<T> after(@Nullable Cursor cursor) throws HistoryException;
+    }
+
+    private static <T> List<T> allPages(Pages<T> pages, Function<T, Cursor> cursor) throws HistoryException {
+        Page<T> page = pages.after(null);
+        List<T> all = new ArrayList<>(page.items());
+        while (page.hasMore()) {
+            page = pages.after(
+                    Cursor.parse(cursor.apply(all.get(all.size() - 1)).toString()));
+            all.addAll(page.items());
+        }
+        return all;
+    }
+
+    private static HistoryRule rule(String filter, int keepDays) {
+        return new HistoryRule("rule for " + filter, TopicFilter.parse(filter), keepDays);
+    }
+
+    private static Instant day(int number) {
+        return NOON.plus(Duration.ofDays(number));
+    }
+
+    /** The input of a {@link BatchWriter}: the records of a Kafka topic that has one partition. */
+    final class Partition implements BatchWriter.Listener {
+
+        private final String id = UUID.randomUUID().toString();
+        private final List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+        private int start;
+
+        Partition add(Instant arrived, String key, Publication value) {
+            records.add(new ConsumerRecord<>(
+                    id,
+                    0,
+                    records.size(),
+                    arrived.toEpochMilli(),
+                    TimestampType.LOG_APPEND_TIME,
+                    0,
+                    0,
+                    key.getBytes(UTF_8),
+                    Framing.encode(value),
+                    new RecordHeaders(),
+                    Optional.empty()));
+            return this;
+        }
+
+        /** Replaces the rules, and writes the records after the stored checkpoints. */
+        void recordWith(HistoryRule... rules) throws Exception {
+            database.write(sql -> Recording.replaceAll(sql, List.of(rules)));
+            BatchWriter writer = writer(rules);
+            var rest =
+                    records.subList(Collections.min(writer.offsets().values()).intValue(), records.size());
+            writer.write(rest, BatchWriter.progressAfter(rest));
+        }
+
+        private BatchWriter writer(HistoryRule... rules) throws HistoryException {
+            var available = new BatchWriter.Available(
+                    start,
+                    records.size(),
+                    Instant.ofEpochMilli(records.get(start).timestamp()));
+            RecordedTopic topic = new RecordedTopic(id, id, 1, "group", List.of(rules));
+            return new BatchWriter(database, topic, Map.of(0, available), new Changes(Publications.NAMES), this);
+        }
+
+        @Override
+        public void onStored(int rows) {}
+
+        @Override
+        public void onDeadLetter(ConsumerRecord<byte[], byte[]> record, String reason, @Nullable String detail) {
+            deadLetters.add(record.offset() + " " + reason);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.hereabouts.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.OptionalDouble;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JsonPayloadsTest {
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            {"a": {"speed": 1}, "speed": 2.5}            | speed      | 2.5
+            {"speed": "52.5"}                            | speed      | 52.5
+            {"engine": {"oil": [{}], "rpm": 900}}        | engine.rpm | 900
+            {"pm2": {"x": 1}, "pm2": [5], "pm2.5": 7}    | pm2.5      | 7
+            -21.5                                        | .          | -21.5
+            {"speed": true}                              | speed      |
+            {"speed": [1]}                               | speed      |
+            {"speed": "NaN"}                             | speed      |
+            {"speed": 1.7976931348623157e308}            | speed      |
+            [{"speed": 1}]                               | speed      |
+            """)
+    void shouldReadOnlyANumberAtTheField(String json, String field, @Nullable Double expected) {
+        assertThat(JsonPayloads.numberOf(json, field))
+                .isEqualTo(expected == null ? OptionalDouble.empty() : OptionalDouble.of(expected));
+    }
+
+    @Test
+    void shouldNotTakeMalformedUtf8ForJson() {
+        assertThat(JsonPayloads.textOf(new byte[] {'"', (byte) 0xE4, '"'})).isNull();
+        assertThat(JsonPayloads.textOf("\"\uFFFD\"".getBytes(UTF_8))).isNotNull();
+    }
+}
