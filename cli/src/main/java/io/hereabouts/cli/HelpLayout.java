@@ -24,7 +24,7 @@ final class HelpLayout {
     /** The top-level commands, with the most common ones first. */
     private static final List<Group> GROUPS = List.of(
             new Group("Get started", "demo", "up", "help"),
-            new Group("Publish and subscribe", "pub", "sub", "state"),
+            new Group("Publish and subscribe", "pub", "sub", "state", "history"),
             new Group("Work with your data", "world", "rules", "resolve", "replay", "sink", "source"),
             new Group("Find problems", "doctor", "explain", "clients", "edges", "devices"),
             new Group("Run a cluster", "topics", "edge", "router", "resolver", "tracker", "console"),

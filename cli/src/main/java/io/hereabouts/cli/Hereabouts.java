@@ -5,6 +5,7 @@ import io.hereabouts.cli.admin.DevicesCommand;
 import io.hereabouts.cli.admin.DoctorCommand;
 import io.hereabouts.cli.admin.EdgesCommand;
 import io.hereabouts.cli.admin.ExplainCommand;
+import io.hereabouts.cli.admin.HistoryCommand;
 import io.hereabouts.cli.admin.OverlayCommand;
 import io.hereabouts.cli.admin.PasswordCommand;
 import io.hereabouts.cli.admin.RulesCommand;
@@ -59,6 +60,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             SubCommand.class,
             PubCommand.class,
             StateCommand.class,
+            HistoryCommand.class,
             RulesCommand.class,
             TopicsCommand.class,
             PasswordCommand.class,

@@ -1,6 +1,7 @@
 package io.hereabouts.console;
 
 import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.console.history.HistoryApi;
 import io.hereabouts.console.http.ApiDefinition;
 import io.hereabouts.console.http.JavalinServer;
 import io.hereabouts.console.http.Logins;
@@ -14,7 +15,6 @@ import io.hereabouts.console.operations.RoutersApi;
 import io.hereabouts.console.rules.RulesApi;
 import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.state.OverviewApi;
-import io.hereabouts.console.state.RecentEvents;
 import io.hereabouts.console.state.StateApi;
 import io.hereabouts.console.tiles.BackgroundApi;
 import io.hereabouts.console.tiles.TilesApi;
@@ -55,7 +55,8 @@ public final class Console implements AutoCloseable, HealthCheck {
     private final LatestState state;
     private final HttpServer server;
 
-    private Console(ConsoleConfig config, WorldModel world, WorldChanges changes, MeterRegistry metrics)
+    private Console(
+            ConsoleConfig config, WorldModel world, WorldChanges changes, HistoryQueries history, MeterRegistry metrics)
             throws IOException {
         this.config = config;
         try {
@@ -63,7 +64,6 @@ public final class Console implements AutoCloseable, HealthCheck {
             Shares live = new Shares("live streams and publications", MAX_MQTT_CLIENTS, Duration.ZERO);
             Gauge.builder("hereabouts.console.clients", live::inUse).register(metrics);
             this.state = started.add(LatestState.follow(config.kafka(), config.topics(), world, metrics));
-            RecentEvents events = started.add(RecentEvents.follow(config.kafka(), config.topics()));
             PositionSource positions = entity -> state.position(entity, config.positionMaxAge());
             this.server = JavalinServer.start(config.host(), config.port(), metrics, javalin -> {
                 OriginPolicy origins = new OriginPolicy(config);
@@ -88,7 +88,8 @@ public final class Console implements AutoCloseable, HealthCheck {
                 new LiveApi(config, live, logins, indexed).addTo(routes);
                 new StateApi(state, world, positions, config.descriptors()).addTo(routes);
                 new OgcApi(origins, indexed, state).addTo(routes);
-                new OverviewApi(state, events, world).addTo(routes);
+                new OverviewApi(state).addTo(routes);
+                new HistoryApi(history, state, world, config.descriptors()).addTo(routes);
 
                 started.add(new OperationsApi(config, world, positions)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);
@@ -113,7 +114,7 @@ public final class Console implements AutoCloseable, HealthCheck {
     public static Console launch(
             ConsoleConfig config, WorldModel world, WorldChanges changes, HistoryQueries history, MeterRegistry metrics)
             throws IOException {
-        return new Console(config, world, changes, metrics);
+        return new Console(config, world, changes, history, metrics);
     }
 
     /** Returns the port that the server listens on, which the operating system chooses if {@code console.port} is 0. */

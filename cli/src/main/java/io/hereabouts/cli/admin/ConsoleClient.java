@@ -18,11 +18,14 @@ import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -114,6 +117,17 @@ final class ConsoleClient {
             throw new InputException(error);
         }
         throw new FailedException(EdgeOptions.advised(new HttpStatusException(status, error)));
+    }
+
+    /** Returns the percent-encoded query of a URL, beginning with a question mark. */
+    static String query(Map<String, String> parameters) {
+        return parameters.entrySet().stream()
+                .map(each -> each.getKey() + "=" + escaped(each.getValue()))
+                .collect(Collectors.joining("&", "?", ""));
+    }
+
+    static String escaped(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     private URI console() throws InputException, InvalidSettingsException {

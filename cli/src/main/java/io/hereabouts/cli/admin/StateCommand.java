@@ -8,10 +8,6 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.Plural;
-import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -127,6 +123,9 @@ public final class StateCommand implements Callable<Integer> {
     @Option(names = "--forget", description = "delete the state of the selected entities instead of showing it")
     private boolean forget;
 
+    @Option(names = "--history", description = "with --forget, also erase the recorded messages, visits and events")
+    private boolean history;
+
     @Option(
             names = "--all",
             description = "confirm that --forget without other options deletes the state of all entities")
@@ -149,14 +148,22 @@ public final class StateCommand implements Callable<Integer> {
         if (forget && entity == null && !selects && !all) {
             throw new InputException("--forget needs an entity id, an option that selects entities, or --all");
         }
+        if (history && !forget) {
+            throw new InputException("--history needs --forget; to read the history, use 'hereabouts history'");
+        }
+        if (entity != null && history) {
+            // An entity can have a history although its state has expired or was forgotten.
+            console.send("DELETE", "/api/state/" + ConsoleClient.escaped(entity) + "?history=true", "");
+            return reportForgotten(1);
+        }
         if (entity != null) {
-            JsonNode feature = warn(console.send("GET", "/api/state/" + escaped(entity), ""));
+            JsonNode feature = warn(console.send("GET", "/api/state/" + ConsoleClient.escaped(entity), ""));
             return forget
                     ? reportForgotten(forget(List.of(feature)))
                     : findings.report(feature, details(feature), true);
         }
         if (forget && neighborhood == null && limit == null && Set.of("prefix").containsAll(selection.keySet())) {
-            String body = Json.of(Map.of("prefix", selection.getOrDefault("prefix", "")));
+            String body = Json.of(Map.of("prefix", selection.getOrDefault("prefix", ""), "history", history));
             return reportForgotten(warn(console.send("POST", "/api/state/forget", body))
                     .path("forgotten")
                     .asInt());
@@ -167,9 +174,7 @@ public final class StateCommand implements Callable<Integer> {
     private Map<String, String> selection() throws InputException {
         Map<String, String> parameters = new LinkedHashMap<>();
         if (within != null) {
-            // A geofence in WKT contains '(', and one in GeoJSON contains '{'. Any other text is a file name.
-            boolean isFile = !within.contains("(") && !within.contains("{");
-            parameters.put("within", isFile ? read("--within", Path.of(within)) : within);
+            parameters.put("within", InputText.geofence("--within", within));
         }
         Optional.ofNullable(inside).ifPresent(text -> parameters.put("inside", text));
         Optional.ofNullable(bbox).ifPresent(text -> parameters.put("bbox", text));
@@ -184,7 +189,7 @@ public final class StateCommand implements Callable<Integer> {
     }
 
     private int search(Map<String, String> parameters) throws Exception {
-        String descriptor = neighborhood == null ? "" : read("--neighborhood", neighborhood);
+        String descriptor = neighborhood == null ? "" : InputText.read("--neighborhood", neighborhood);
         int wanted = Objects.requireNonNullElse(limit, near == null ? Integer.MAX_VALUE : DEFAULT_NEAREST);
         // The features are stored as JSON text, which needs a tenth of the memory of parsed nodes.
         ArrayNode features = JsonNodeFactory.instance.arrayNode();
@@ -193,10 +198,8 @@ public final class StateCommand implements Callable<Integer> {
         JsonNode page;
         do {
             parameters.put("limit", String.valueOf(Math.min(PAGE_SIZE, wanted - count)));
-            String query = parameters.entrySet().stream()
-                    .map(each -> each.getKey() + "=" + escaped(each.getValue()))
-                    .collect(Collectors.joining("&"));
-            page = warn(console.send(neighborhood == null ? "GET" : "POST", "/api/state?" + query, descriptor));
+            String url = "/api/state" + ConsoleClient.query(parameters);
+            page = warn(console.send(neighborhood == null ? "GET" : "POST", url, descriptor));
             List<JsonNode> found = page.path("features").valueStream().toList();
             count += found.size();
             if (forget) {
@@ -223,13 +226,14 @@ public final class StateCommand implements Callable<Integer> {
         List<String> ids =
                 features.stream().map(feature -> feature.path("id").asText()).toList();
         if (!ids.isEmpty()) {
-            console.send("POST", "/api/state/forget", Json.of(Map.of("entities", ids)));
+            console.send("POST", "/api/state/forget", Json.of(Map.of("entities", ids, "history", history)));
         }
         return ids.size();
     }
 
     private int reportForgotten(int count) {
-        return findings.report(new Forgotten(count), List.of("forgot " + Plural.entities(count)), true);
+        String line = "forgot " + Plural.entities(count) + (history ? ", and asked to erase the history" : "");
+        return findings.report(new Forgotten(count), List.of(line), true);
     }
 
     private JsonNode warn(JsonNode answer) {
@@ -315,7 +319,8 @@ public final class StateCommand implements Callable<Integer> {
                 : type;
     }
 
-    private static String payload(JsonNode last) {
+    /** Returns the text for an object with the members {@code encoding} and {@code payload}. */
+    static String payload(JsonNode last) {
         JsonNode payload = last.path("payload");
         return switch (last.path("encoding").asText()) {
             case "json" -> payload.toString();
@@ -335,19 +340,5 @@ public final class StateCommand implements Callable<Integer> {
         return records.isNumber()
                 ? Plural.of(records.asLong(), "record", "records") + " behind"
                 : "an unknown number of records behind";
-    }
-
-    private static String escaped(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-    }
-
-    private static String read(String option, Path file) throws InputException {
-        try {
-            return file.toString().equals("-")
-                    ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
-                    : Files.readString(file);
-        } catch (IOException e) {
-            throw InputException.unreadable(option + " " + file, e);
-        }
     }
 }

@@ -112,7 +112,9 @@ public final class OriginPolicy implements Handler {
     private static void allowReading(String origin, Context http) {
         http.attribute(CROSS_ORIGIN, true);
         http.header("Access-Control-Allow-Origin", origin)
-                .header("Access-Control-Expose-Headers", "Content-Disposition, Date, ETag, Link, WWW-Authenticate");
+                .header(
+                        "Access-Control-Expose-Headers",
+                        "Content-Disposition, Date, ETag, History-Lag-Seconds, History-Warning, Link, WWW-Authenticate");
         if (http.method().equals(HandlerType.OPTIONS)) {
             http.status(204)
                     .header("Access-Control-Allow-Methods", "GET, HEAD, POST")

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -98,6 +99,14 @@ public final class Request {
     /** Parses the query parameters {@code after} and {@code limit} of a list. */
     public Paging paging() {
         return Paging.parse(parameters());
+    }
+
+    /** Returns a query parameter that is {@code true} or {@code false}; false if the parameter is absent. */
+    public boolean flag(String name) {
+        if (!List.of("", "true", "false").contains(query(name))) {
+            throw new HttpStatusException(400, name + ": is '" + query(name) + "', expected true or false");
+        }
+        return query(name).equals("true");
     }
 
     /** Parses all values of a repeatable query parameter as categories. */

@@ -17,6 +17,7 @@ import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.state.StateFollower;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -183,8 +184,14 @@ public final class LatestState implements EntityStates, AutoCloseable {
     }
 
     /** Returns whether an entity has no state, for example after it was forgotten. False until the state is loaded. */
-    boolean isAbsent(String entity) {
-        return follower.isLoaded() && !table.byId().containsKey(entity);
+    public boolean isAbsent(EntityId id) {
+        return follower.isLoaded() && !table.byId().containsKey(id.value());
+    }
+
+    /** Returns the last payload of an entity on each topic name, as far as the console knows them. Does not wait. */
+    public List<StatePayload> lastPayloads(EntityId id) {
+        StateRow entity = table.byId().get(id.value());
+        return entity == null ? List.of() : entity.payloads().read().orElse(List.of());
     }
 
     private void joinWorld(List<String> warnings) throws InterruptedException {
@@ -262,12 +269,13 @@ public final class LatestState implements EntityStates, AutoCloseable {
      * is written to the same partition as the entity's publications. It therefore removes the state from earlier
      * publications, and does not affect later publications.
      *
+     * @param erasesHistory whether the recorder also deletes the history of these entities
      * @throws HttpStatusException 503 if Kafka does not acknowledge all requests; some may have been written
      */
-    public void forget(Collection<EntityId> ids) throws InterruptedException {
+    public void forget(Collection<EntityId> ids, boolean erasesHistory) throws InterruptedException {
         try (PublicationSink sink = openSink()) {
             for (EntityId id : ids) {
-                sink.send(id, forgetRequest(""));
+                sink.send(id, forgetRequest("", erasesHistory));
             }
             sink.flush();
         } catch (SinkFailedException e) {
@@ -281,7 +289,7 @@ public final class LatestState implements EntityStates, AutoCloseable {
      *
      * @return the number of these entities that the console has listed, as {@code forgotten}, and {@code warnings}
      */
-    public ObjectNode forgetPrefix(String prefix) throws InterruptedException {
+    public ObjectNode forgetPrefix(String prefix, boolean erasesHistory) throws InterruptedException {
         List<String> warnings = new ArrayList<>();
         if (!follower.isLoaded()) {
             warnings.add("the console is still loading the state, so it has not counted all forgotten entities");
@@ -294,7 +302,7 @@ public final class LatestState implements EntityStates, AutoCloseable {
             listed++;
         }
         try (KafkaPublicationSink sink = openSink()) {
-            sink.sendToAllPartitions(Keys.forgetPrefix(), forgetRequest(prefix));
+            sink.sendToAllPartitions(Keys.forgetPrefix(), forgetRequest(prefix, erasesHistory));
             sink.flush();
         } catch (SinkFailedException e) {
             throw new HttpStatusException(503, String.valueOf(e.getMessage()));
@@ -312,9 +320,9 @@ public final class LatestState implements EntityStates, AutoCloseable {
         return KafkaPublicationSink.open(kafka, topics, KafkaPublicationSink.DEFAULT_IN_FLIGHT, FORGET_TIMEOUT);
     }
 
-    private static Publication forgetRequest(String prefix) {
+    private static Publication forgetRequest(String prefix, boolean erasesHistory) {
         return Publication.newBuilder()
-                .setTopic(TrackerTopics.FORGET)
+                .setTopic(erasesHistory ? TrackerTopics.ERASE : TrackerTopics.FORGET)
                 .setPublicationId(UUID.randomUUID().toString().replace("-", ""))
                 .setPublisher("hereabouts-console")
                 .setEdge("")

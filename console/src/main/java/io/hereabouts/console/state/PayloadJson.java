@@ -44,8 +44,13 @@ public final class PayloadJson {
 
     private PayloadJson() {}
 
+    /** Returns a streaming parser with the limits for payloads. */
+    public static JsonParser parser(String payload) throws IOException {
+        return PAYLOADS.createParser(payload);
+    }
+
     /** Parses a payload. Returns a missing node if the payload was omitted or is not JSON. */
-    static JsonNode parse(StatePayload last) {
+    public static JsonNode parse(StatePayload last) {
         ByteBuffer bytes = last.getPayload();
         try {
             return bytes == null

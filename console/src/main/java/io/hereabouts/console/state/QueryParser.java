@@ -175,16 +175,21 @@ public final class QueryParser {
             caller.require(Permission.READ_WORLD);
             PhysicalEntity entity = world.entity(of.entity())
                     .orElseThrow(() -> new HttpStatusException(400, "within: unknown entity '" + of.entity() + "'"));
-            try {
-                return new Polygons(entity.geometry());
-            } catch (IllegalArgumentException e) {
-                throw new HttpStatusException(
-                        400,
-                        "within: entity '" + of.entity() + "' is not an area;"
-                                + " to search around it, use AROUND (id, meters)");
-            }
+            return areaOf(entity);
         }
         return (Area) geofence;
+    }
+
+    /** Returns the area of {@code within=ENTITY (id)}, or rejects the request if that entity is not an area. */
+    public static Area areaOf(PhysicalEntity entity) {
+        try {
+            return new Polygons(entity.geometry());
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(
+                    400,
+                    "within: entity '" + entity.id() + "' is not an area;"
+                            + " to search around it, use AROUND (id, meters)");
+        }
     }
 
     private <T> Optional<T> read(String name, Function<String, T> parser) {
@@ -224,7 +229,8 @@ public final class QueryParser {
         return parts.stream().mapToDouble(Decimals::parse).toArray();
     }
 
-    private static int integer(String text, int min, int max) {
+    /** Parses a whole number, and throws an {@link IllegalArgumentException} if it is not in the range. */
+    public static int integer(String text, int min, int max) {
         if (!text.matches("\\d{1,10}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
             throw new IllegalArgumentException("is '" + text + "', expected a whole number from " + min + " to " + max);
         }

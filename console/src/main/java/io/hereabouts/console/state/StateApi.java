@@ -24,7 +24,7 @@ public final class StateApi {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private record Forget(@Nullable List<@Nullable String> entities, @Nullable String prefix) {}
+    private record Forget(@Nullable List<@Nullable String> entities, @Nullable String prefix, boolean history) {}
 
     private final LatestState state;
     private final WorldModel world;
@@ -70,7 +70,7 @@ public final class StateApi {
                 HandlerType.DELETE,
                 "/api/state/<id>",
                 Permission.ADMINISTER,
-                request -> forget(request, List.of(id(request))));
+                request -> forget(request, List.of(id(request)), request.flag("history")));
         routes.add(HandlerType.POST, "/api/state/forget", Permission.ADMINISTER, this::forget);
     }
 
@@ -87,7 +87,7 @@ public final class StateApi {
         Forget body = request.body(Forget.class);
         String prefix = body.prefix();
         if (prefix == null) {
-            return forget(request, ids(Request.required("entities or prefix", body.entities())));
+            return forget(request, ids(Request.required("entities or prefix", body.entities())), body.history());
         }
         if (body.entities() != null) {
             throw new HttpStatusException(400, "give either entities or prefix");
@@ -97,14 +97,15 @@ public final class StateApi {
         }
         Shares.Permit permit = forgetting.acquire(request.caller().owner());
         try (permit) {
-            return state.forgetPrefix(prefix);
+            return state.forgetPrefix(prefix, body.history());
         }
     }
 
-    private @Nullable Object forget(Request request, List<EntityId> ids) throws InterruptedException {
+    private @Nullable Object forget(Request request, List<EntityId> ids, boolean erasesHistory)
+            throws InterruptedException {
         Shares.Permit permit = forgetting.acquire(request.caller().owner());
         try (permit) {
-            state.forget(ids);
+            state.forget(ids, erasesHistory);
             return null;
         }
     }

@@ -53,7 +53,13 @@ class DocumentationIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/tutorials/fleet.md", "docs/getting-started.md", "docs/guides/phones.md"})
+    @ValueSource(
+            strings = {
+                "docs/tutorials/fleet.md",
+                "docs/getting-started.md",
+                "docs/guides/phones.md",
+                "docs/guides/history.md"
+            })
     void shouldRunAsItStands(String page) throws Exception {
         try (Walkthrough reader = new Walkthrough(checkout, page, QUICK_JVM)) {
             reader.followToEnd();

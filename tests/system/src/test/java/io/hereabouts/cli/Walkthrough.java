@@ -59,8 +59,8 @@ final class Walkthrough implements AutoCloseable {
     private static final Pattern PROGRESS =
             Pattern.compile("^(hereabouts: (building|archiving)| *\\d+ s  |import: \\d|replay: \\d)");
 
-    /** A query of the latest state, which lags behind the publications and is therefore repeated. */
-    private static final Pattern STATE_QUERY = Pattern.compile("^\\./hereabouts state ");
+    /** A query of the latest state or the history, which lags behind the publications and is therefore repeated. */
+    private static final Pattern STATE_QUERY = Pattern.compile("^\\./hereabouts (state|history) ");
 
     private final Path checkout;
     private final String page;

@@ -395,7 +395,8 @@ class HttpApiIT {
         Map<String, String> demanding = Map.of(
                 "read-world", "GET (world|entities|tiles).*|POST resolve",
                 "write-world", "\\w+ uploads.*|(PUT|PATCH|DELETE) entities/0",
-                "read-state", "GET (state|overview|events).*|POST state",
+                "read-state", "GET (state|overview).*|POST state",
+                "read-history", "\\w+ (history|events).*",
                 "administer",
                         "\\w+ (edges|routers|clients|subscriptions|devices|rules(?!/schema)).*"
                                 + "|POST state/forget|DELETE state/0");
@@ -691,13 +692,15 @@ class HttpApiIT {
       idle: {password: '%1$s', roles: [none]}
       no-read-world: {password: '%1$s', roles: [no-read-world]}
       no-write-world: {password: '%1$s', roles: [no-write-world]}
+      no-read-history: {password: '%1$s', roles: [no-read-history]}
       no-read-state: {password: '%1$s', roles: [no-read-state]}
       no-administer: {password: '%1$s', roles: [no-administer]}
     roles:
-      no-read-world: {permissions: [write-world, read-state, administer]}
-      no-write-world: {permissions: [read-world, read-state, administer]}
-      no-read-state: {permissions: [read-world, write-world, administer]}
-      no-administer: {permissions: [read-world, write-world, read-state]}
+      no-read-world: {permissions: [write-world, read-state, administer, read-history]}
+      no-write-world: {permissions: [read-world, read-state, administer, read-history]}
+      no-read-state: {permissions: [read-world, write-world, administer, read-history]}
+      no-read-history: {permissions: [read-world, write-world, read-state, administer]}
+      no-administer: {permissions: [read-world, write-world, read-state, read-history]}
       administer: {permissions: [administer, read-state], subscribe: [{topics: 'open/#', geofences: true}]}
       none: {permissions: [write-world]}
       read: {permissions: [read-world], subscribe: [{topics: 'open/#'}]}

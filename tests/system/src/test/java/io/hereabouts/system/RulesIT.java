@@ -74,7 +74,7 @@ class RulesIT {
               ann: {password: '%1$s', roles: [operator]}
               bob: {password: '%1$s', roles: [operator]}
             roles:
-              operator: {permissions: [administer, read-state]}
+              operator: {permissions: [administer, read-state, read-history]}
             """;
 
     private static final String RULES =

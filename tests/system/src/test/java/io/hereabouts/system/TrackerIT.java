@@ -23,8 +23,10 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.WebhookReceiver;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +43,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +66,9 @@ class TrackerIT {
               zones: {geofences: {stages: [{categories: [zone]}]}, topic: 'walk/#', %1$s}
               depots: {geofences: {stages: [{categories: [depot]}]}, topic: 'fleet/#', distance: 50,
                        detect: 'enter,exit,dwell', dwell: 2}
+              yards: {geofences: {stages: [{categories: [yard]}]}, topic: 'trips/#'}
+            history:
+              trips: {topic: 'trips/#'}
             silence:
               vans: {topic: 'fleet/#', after: 3}
               meters: {after: 3, entities: {stages: [{categories: [meter]}]}}
@@ -80,9 +86,11 @@ class TrackerIT {
     private static final String SECURITY =
             """
             users:
-              gw: {password: '%s', roles: [gateway]}
+              gw: {password: '%1$s', roles: [gateway]}
+              analyst: {password: '%1$s', roles: [analyst]}
             anonymous: {roles: [operator]}
             roles:
+              analyst: {permissions: [read-history]}
               gateway:
                 publish: [{topics: 'gw/#', about: {entities: ['gw/*']}}]
               operator:
@@ -102,6 +110,7 @@ class TrackerIT {
     private Path file;
     private MeterRegistry metrics;
     private EmbeddedStack stack;
+    private URI console;
     private ApiClient api;
     private MqttTestClient gateway;
 
@@ -132,13 +141,17 @@ class TrackerIT {
         metrics = endpoint.metrics();
         List<PhysicalEntity> world = Stream.concat(
                         sites.stream(),
-                        Stream.of(entity("depot/1", "POINT (11.5 48.1)"), entity("meter/1", "POINT (11 48)")))
+                        Stream.of(
+                                HistoryApiContract.YARD,
+                                entity("depot/1", "POINT (11.5 48.1)"),
+                                entity("meter/1", "POINT (11 48)")))
                 .toList();
         stack = cluster.add(EmbeddedStack.launch(settings, metrics, world, health, line -> {}));
         stack.serve(endpoint);
         assertThat(notReady(health)).contains("tracker", "console");
         stack.startTracker(metrics);
-        api = new ApiClient(stack.startConsole(metrics).url(), "Content-Type", "application/json");
+        console = stack.startConsole(metrics).url();
+        api = new ApiClient(console, "Content-Type", "application/json");
         assertThat(notReady(health)).doesNotContain("console");
         gateway = cluster.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
 
@@ -348,15 +361,10 @@ class TrackerIT {
     @Order(5)
     void shouldForgetAnEntity() throws Exception {
         await().until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 200);
-        await().until(() -> !api.expect(200, "GET", "events?entity=walker%2F0", "")
-                .path("events")
-                .isEmpty());
 
         assertThat(api.send("DELETE", "state/walker%2F0", "").statusCode()).isBetween(200, 204);
 
         await().until(() -> api.send("GET", "state/walker%2F0", "").statusCode() == 404);
-        assertThat(api.expect(200, "GET", "events?entity=walker%2F0", "").path("events"))
-                .isEmpty();
     }
 
     @Test
@@ -387,6 +395,13 @@ class TrackerIT {
                     .noneMatch(id -> id.startsWith("gw/"));
             assertThat(warnings()).doesNotContain(refusal);
         });
+    }
+
+    @Nested
+    class History extends HistoryApiContract {
+        History() throws IOException {
+            super(console, gateway);
+        }
     }
 
     private String warnings() throws Exception {

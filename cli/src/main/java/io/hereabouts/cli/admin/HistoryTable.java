@@ -1,0 +1,102 @@
+package io.hereabouts.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.cli.common.Plural;
+import io.hereabouts.console.history.Export;
+import io.hereabouts.console.history.Listing;
+import io.hereabouts.console.http.Excerpt;
+import io.hereabouts.model.text.Decimals;
+import java.io.PrintWriter;
+import java.math.MathContext;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+
+/** Prints a list of the history as a table for people, with local times and rounded numbers. */
+final class HistoryTable implements Export {
+
+    private static final int MAX_PAYLOAD_CHARACTERS = 60;
+
+    private final Listing listing;
+    private final List<String> columns;
+    private final TimeRangeOptions.Range range;
+    private final DateTimeFormatter times;
+    private final PrintWriter out;
+    private final Table table = new Table();
+    private long count;
+
+    HistoryTable(Listing listing, TimeRangeOptions.Range range, ZoneId zone, PrintWriter out) {
+        this.listing = listing;
+        this.range = range;
+        this.times = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX", Locale.ROOT)
+                .withZone(zone);
+        this.out = out;
+        this.columns = switch (listing) {
+            case TRACK -> List.of("time", "lon", "lat", "topic", "payload");
+            case VISITS -> List.of("entity", "geofence", "geofenceName", "collection", "entered", "left", "seconds");
+            case ENTITIES -> List.of("entity", "first", "last", "fixes");
+            case SERIES -> List.of("time", "count", "mean", "min", "max");
+            case EVENTS -> List.of("time", "event", "rule", "entity", "geofence", "geofenceName");
+        };
+        table.row(columns.stream().map(HistoryTable::heading).toArray());
+    }
+
+    @Override
+    public void write(List<? extends JsonNode> items) {
+        items.forEach(item ->
+                table.row(columns.stream().map(column -> cell(item, column)).toArray()));
+        count += items.size();
+    }
+
+    @Override
+    public void finish() {
+        if (count > 0) {
+            table.lines().forEach(out::println);
+        }
+        String found =
+                switch (listing) {
+                    case TRACK -> Plural.of(count, "fix", "fixes");
+                    case VISITS -> Plural.of(count, "visit", "visits");
+                    case ENTITIES -> Plural.entities(count);
+                    case SERIES -> Plural.of(count, "step", "steps");
+                    case EVENTS -> Plural.of(count, "event", "events");
+                };
+        out.println(found + " from " + times.format(range.from()) + " to " + times.format(range.to()));
+    }
+
+    private static String heading(String column) {
+        return switch (column) {
+            case "geofenceName" -> "NAME";
+            case "seconds" -> "DURATION";
+            default -> column.toUpperCase(Locale.ROOT);
+        };
+    }
+
+    private String cell(JsonNode item, String column) {
+        JsonNode value = listing.cell(item, column);
+        if (column.equals("payload")) {
+            return Excerpt.of(StateCommand.payload(item.path("properties")), MAX_PAYLOAD_CHARACTERS);
+        }
+        if (value.isNull()) {
+            return "-";
+        }
+        return switch (column) {
+            case "time", "entered", "left", "first", "last" -> times.format(Instant.parse(value.asText()));
+            case "seconds" -> clock(Duration.ofSeconds(value.asLong()));
+            case "mean" ->
+                value.decimalValue()
+                        .round(MathContext.DECIMAL32)
+                        .stripTrailingZeros()
+                        .toPlainString();
+            case "min", "max" -> Decimals.format(value.asDouble());
+            default -> value.asText();
+        };
+    }
+
+    private static String clock(Duration stay) {
+        return String.format(Locale.ROOT, "%d:%02d:%02d", stay.toHours(), stay.toMinutesPart(), stay.toSecondsPart());
+    }
+}

@@ -1,0 +1,109 @@
+package io.hereabouts.console.history;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.console.state.PayloadJson;
+import java.io.IOException;
+import java.io.Writer;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.commons.csv.CSVFormat;
+
+/**
+ * Writes a list as CSV (RFC 4180). A track also gets a column for each field in the JSON payloads of its first page,
+ * such as {@code payload.engine.rpm}. Any other field is only in the column {@code payload}, which has the whole payload.
+ */
+final class CsvExport implements Export {
+
+    private static final int MAX_FIELDS = 100;
+    private static final int MAX_NAME_LENGTH = 100;
+
+    /**
+     * Matches where a spreadsheet could see the start of a formula, which a device could use to attack the reader. In
+     * many locales, a spreadsheet also splits cells at semicolons, and then ignores our quotes.
+     */
+    private static final Pattern FORMULA =
+            Pattern.compile("(?<=^|[;\\t\\r\\n])(?=[ \"]*+[=+@-])(?![+-][\\d.]++([eE][+-]?\\d++)?(;|\\z))");
+
+    private static final Pattern INDENTATION = Pattern.compile("[\\t\\r\\n]\\s*+");
+
+    private final Listing listing;
+    private final List<String> columns;
+    private final Writer out;
+    private final Set<String> fields = new LinkedHashSet<>();
+    private boolean hasHeader;
+
+    CsvExport(Listing listing, Writer out) {
+        this.listing = listing;
+        this.columns = listing.columns();
+        this.out = out;
+    }
+
+    @Override
+    public void write(List<? extends JsonNode> items) throws IOException {
+        if (!hasHeader) {
+            for (JsonNode item : items) {
+                flatten(jsonPayload(item), (name, value) -> {
+                    if (fields.size() < MAX_FIELDS) {
+                        fields.add(name);
+                    }
+                });
+            }
+            print(Stream.concat(columns.stream(), fields.stream()));
+            hasHeader = true;
+        }
+        for (JsonNode item : items) {
+            Map<String, String> row = new LinkedHashMap<>();
+            columns.forEach(column -> row.put(column, listing.cell(item, column).asText("")));
+            fields.forEach(field -> row.put(field, ""));
+            String payload = jsonPayload(item);
+            if (!payload.isEmpty()) {
+                row.put("payload", INDENTATION.matcher(payload).replaceAll(""));
+                flatten(payload, row::replace);
+            }
+            print(row.values().stream());
+        }
+    }
+
+    private void print(Stream<String> cells) throws IOException {
+        CSVFormat.RFC4180.printRecord(
+                out, cells.map(cell -> FORMULA.matcher(cell).replaceAll("'")).toArray());
+    }
+
+    /** Returns the payload of a fix if it is JSON, and otherwise an empty string. */
+    private String jsonPayload(JsonNode item) {
+        return listing.cell(item, "encoding").asText().equals("json")
+                ? listing.cell(item, "payload").toString()
+                : "";
+    }
+
+    /** Reports the scalar fields without building a tree, which could be fifty times as large as the payload. */
+    private static void flatten(String payload, BiConsumer<String, String> field) throws IOException {
+        try (JsonParser json = PayloadJson.parser(payload)) {
+            if (json.nextToken() == JsonToken.START_OBJECT) {
+                flatten("payload", json, field);
+            }
+        }
+    }
+
+    private static void flatten(String object, JsonParser json, BiConsumer<String, String> field) throws IOException {
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = object + "." + json.currentName();
+            JsonToken value = json.nextToken();
+            if (name.length() > MAX_NAME_LENGTH || value == JsonToken.START_ARRAY) {
+                json.skipChildren();
+            } else if (value == JsonToken.START_OBJECT) {
+                flatten(name, json, field);
+            } else if (value != JsonToken.VALUE_NULL) {
+                field.accept(name, json.getText());
+            }
+        }
+    }
+}

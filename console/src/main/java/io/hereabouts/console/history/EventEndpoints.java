@@ -1,0 +1,179 @@
+package io.hereabouts.console.history;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.state.LatestState;
+import io.hereabouts.console.world.EntitiesApi;
+import io.hereabouts.console.world.EntitySearch;
+import io.hereabouts.console.world.WorldIndex;
+import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.history.HistoryQueries;
+import io.hereabouts.history.HistoryQueries.EventSelection;
+import io.hereabouts.history.HistoryQueries.ListedEvent;
+import io.hereabouts.history.HistoryQueries.Visit;
+import io.hereabouts.history.HistoryQueries.VisitSelection;
+import io.hereabouts.history.Page;
+import io.hereabouts.history.RecordedEvent;
+import io.hereabouts.history.TimeRange;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Answers the requests for the tracker's recorded events, and for the visits that result from them. Thread-safe. */
+final class EventEndpoints {
+
+    /** The number of events that {@code q} and {@code perRule} examine for one page. No index supports them. */
+    private static final int SEARCHED_EVENTS = 10_000;
+
+    private static final int MAX_PER_RULE = 1_000;
+
+    private final HistoryQueries history;
+    private final WorldModel world;
+    private final Misspellings misspellings;
+
+    /**
+     * The display names of geofences by entity id. Without this cache, each open page would query the world model for
+     * the same geofences every second.
+     */
+    private final Cache<String, Optional<String>> cachedNames = Caffeine.newBuilder()
+            .expireAfterWrite(Duration.ofSeconds(10))
+            .maximumSize(20_000)
+            .build();
+
+    EventEndpoints(HistoryQueries history, LatestState state, WorldModel world) {
+        this.history = history;
+        this.world = world;
+        this.misspellings = new Misspellings(state, world);
+    }
+
+    void visits(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+        VisitSelection visits = new VisitSelection(
+                parameters.range(), parameters.id("entity"), parameters.id("geofence"), parameters.text("collection"));
+        answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", visits.entity()));
+        answer.warnIfEmpty(() -> misspellings.ofEntity(request, "geofence", visits.geofence()));
+        answer.send(history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
+            Page<Visit> page = history.visits(visits, Pages.cursor(after), limit);
+            Map<String, String> names = names(page.items().stream().map(Visit::geofence), request, answer);
+            return Pages.Items.of(page.items(), page.hasMore(), visit -> json(visit, names), Visit::cursor);
+        });
+    }
+
+    private static ObjectNode json(Visit visit, Map<String, String> names) {
+        Instant left = visit.left();
+        BigDecimal seconds = left == null
+                ? null
+                : BigDecimal.valueOf(Duration.between(visit.entered(), left).toMillis())
+                        .divide(BigDecimal.valueOf(1_000));
+        return Request.JSON
+                .createObjectNode()
+                .put("entity", visit.entity())
+                .put("geofence", visit.geofence())
+                .put("geofenceName", names.get(visit.geofence()))
+                .put("collection", visit.collection())
+                .put("entered", visit.entered().toString())
+                .put("left", Objects.toString(left, null))
+                .put("seconds", seconds)
+                .put("replayed", visit.replayed());
+    }
+
+    void events(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+        EventSelection events = new EventSelection(
+                parameters.openRange(),
+                parameters.id("entity"),
+                parameters.text("rule"),
+                parameters.time("since").orElse(null));
+        Predicate<String> search = EntitySearch.matcher(EntitiesApi.searchText(request));
+        Predicate<RecordedEvent> isAmongNewest =
+                firstOfEachRule(parameters.number("perRule", 0, MAX_PER_RULE).orElse(Integer.MAX_VALUE));
+        boolean filters = parameters.has("q") || parameters.has("perRule");
+        // A request without a start asks for the latest events, so the time before the recording is no gap.
+        TimeRange expected = new TimeRange(parameters.now(), parameters.now());
+        if (parameters.time("from").filter(parameters.now()::isAfter).isPresent()) {
+            expected = parameters.range();
+            answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", events.entity()));
+        }
+        answer.send(history.eventCoverage(expected, parameters.now()), (after, limit) -> {
+            Page<ListedEvent> page = history.events(events, Pages.cursor(after), filters ? SEARCHED_EVENTS : limit);
+            List<ListedEvent> read = page.items();
+            List<ListedEvent> newest = read.stream()
+                    .filter(each -> isAmongNewest.test(each.event()))
+                    .toList();
+            Map<String, String> names = names(
+                    newest.stream()
+                            .flatMap(each -> Stream.ofNullable(each.event().geofence())),
+                    request,
+                    answer);
+            List<ListedEvent> found = newest.stream()
+                    .filter(each -> search.test(searchedText(each.event(), names)))
+                    .toList();
+            Pages.Items items = Pages.Items.of(
+                    found.subList(0, Math.min(limit, found.size())),
+                    found.size() > limit,
+                    each -> json(each.event(), names),
+                    ListedEvent::cursor);
+            if (items.next() != null || !page.hasMore()) {
+                return items;
+            }
+            if (parameters.has("q") && found.size() < limit && !answer.isWholeFile()) {
+                answer.warn("only " + SEARCHED_EVENTS + " events were searched; older events may match too");
+            }
+            return new Pages.Items(
+                    items.list(), read.get(read.size() - 1).cursor().toString());
+        });
+    }
+
+    /** Returns a predicate for one request, which accepts the first {@code count} events of each kind for each rule. */
+    private static Predicate<RecordedEvent> firstOfEachRule(int count) {
+        Map<List<String>, Integer> seen = new HashMap<>();
+        return event -> seen.merge(List.of(event.rule(), event.event()), 1, Integer::sum) <= count;
+    }
+
+    private static String searchedText(RecordedEvent event, Map<String, String> names) {
+        String geofence = Objects.toString(event.geofence(), "");
+        return String.join(
+                " ", event.event(), event.rule(), event.entity(), geofence, names.getOrDefault(geofence, ""));
+    }
+
+    private static ObjectNode json(RecordedEvent event, Map<String, String> names) {
+        return Request.JSON
+                .<ObjectNode>valueToTree(event)
+                .put("geofenceName", names.get(Objects.toString(event.geofence(), "")));
+    }
+
+    /** Returns the display names of geofences by id, or none if the caller may not read the world model. */
+    private Map<String, String> names(Stream<String> geofences, Request request, HistoryAnswer answer) {
+        if (!request.caller().may(Permission.READ_WORLD)) {
+            return Map.of();
+        }
+        List<String> ids = geofences.distinct().toList();
+        Map<String, Optional<String>> known = new HashMap<>(cachedNames.getAllPresent(ids));
+        Map<String, Optional<String>> missing = new HashMap<>();
+        ids.stream().filter(id -> !known.containsKey(id)).forEach(id -> missing.put(id, Optional.empty()));
+        try {
+            if (!missing.isEmpty()) {
+                world.entities(
+                        missing.keySet().stream().map(EntityId::of).toList(),
+                        entity -> missing.put(entity.id().value(), Optional.ofNullable(WorldIndex.name(entity))));
+                cachedNames.putAll(missing);
+                known.putAll(missing);
+            }
+        } catch (WorldUnavailableException e) {
+            answer.warn("the names of geofences are missing: " + e.getMessage());
+        }
+        Map<String, String> names = new HashMap<>();
+        known.forEach((id, name) -> name.ifPresent(text -> names.put(id, text)));
+        return names;
+    }
+}

@@ -1,0 +1,136 @@
+package io.hereabouts.console.history;
+
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.state.QueryParser;
+import io.hereabouts.history.TimeRange;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Decimals;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.http.HttpStatusException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the query parameters of one request for history. An empty parameter counts as absent. An invalid parameter
+ * causes an {@link HttpStatusException} with status 400, whose message begins with the parameter's name.
+ *
+ * @param values the decoded query parameters
+ * @param now the default end of the time range
+ */
+record HistoryParameters(Map<String, String> values, Instant now) {
+
+    static final int MAX_LIMIT = 10_000;
+    static final int MAX_STEPS = 10_000;
+
+    private static final int DEFAULT_STEPS = 300;
+    private static final int MAX_TOLERANCE_METRES = 100_000;
+    private static final long DAY_SECONDS = 86_400;
+
+    boolean has(String name) {
+        return !values.getOrDefault(name, "").isEmpty();
+    }
+
+    <T> Optional<T> read(String name, Function<String, T> parser) {
+        return has(name)
+                ? Optional.of(Request.parsed(name, () -> parser.apply(values.getOrDefault(name, ""))))
+                : Optional.empty();
+    }
+
+    @Nullable
+    EntityId id(String name) {
+        return read(name, EntityId::of).orElse(null);
+    }
+
+    /** Returns a text without characters that a database could refuse, such as U+0000. */
+    @Nullable
+    String text(String name) {
+        return read(name, text -> Request.mqttString(name, text)).orElse(null);
+    }
+
+    Optional<Integer> number(String name, int min, int max) {
+        return read(name, text -> QueryParser.integer(text, min, max));
+    }
+
+    Optional<Instant> time(String name) {
+        return read(
+                name,
+                text -> Instant.ofEpochMilli(Timestamps.parse(text)
+                        .orElseThrow(() -> new IllegalArgumentException("is '" + text
+                                + "', expected a time with an offset, such as 2024-03-04T09:00:00Z"
+                                + (text.contains(" ") ? "; in a URL, write + as %2B" : "")))));
+    }
+
+    /** Returns the range of {@code from} and {@code to}, which by default ends now and lasts 24 hours. */
+    TimeRange range() {
+        Instant to = time("to").orElse(now);
+        Instant dayBefore = Collections.max(List.of(TimeRange.ALL.from(), to.minusSeconds(DAY_SECONDS)));
+        return range(time("from").orElse(dayBefore), to);
+    }
+
+    /** Returns the range of {@code from} and {@code to}, which by default has no bounds. */
+    TimeRange openRange() {
+        return range(time("from").orElse(TimeRange.ALL.from()), time("to").orElse(TimeRange.ALL.to()));
+    }
+
+    private static TimeRange range(Instant from, Instant to) {
+        if (from.isAfter(to)) {
+            throw new HttpStatusException(400, "from: is " + from + ", but the range ends earlier, at " + to);
+        }
+        return new TimeRange(from, to);
+    }
+
+    /** Returns the step of a series. The default is the shortest round duration that gives at most 300 steps. */
+    Duration step() {
+        TimeRange range = range();
+        double seconds = Duration.between(range.from(), range.to()).toMillis() / 1_000.0;
+        long step = number("step", 1, Integer.MAX_VALUE)
+                .map(Long::valueOf)
+                .orElseGet(() -> roundUp(seconds / DEFAULT_STEPS));
+        long shortest = (long) Math.ceil(seconds / MAX_STEPS);
+        if (step < shortest) {
+            throw new HttpStatusException(
+                    400,
+                    "step: gives more than " + MAX_STEPS + " steps; choose at least " + shortest
+                            + " seconds, or a shorter range");
+        }
+        return Duration.ofSeconds(step);
+    }
+
+    private static long roundUp(double seconds) {
+        return LongStream.of(1, 5, 15, 60, 300, 900, 3_600, 21_600)
+                .filter(round -> round >= seconds)
+                .findFirst()
+                .orElseGet(() -> (long) Math.ceil(seconds / DAY_SECONDS) * DAY_SECONDS);
+    }
+
+    /** Returns the parameter {@code simplify} in meters; 0 if the track is not to be simplified. */
+    double tolerance() {
+        return read("simplify", HistoryParameters::metres).orElse(0.0);
+    }
+
+    private static double metres(String text) {
+        double metres = Decimals.isDecimal(text) ? Decimals.parse(text) : -1;
+        if (metres < 0 || metres > MAX_TOLERANCE_METRES) {
+            throw new IllegalArgumentException("is '" + text + "', expected 0 to " + MAX_TOLERANCE_METRES + " meters");
+        }
+        return metres;
+    }
+
+    /** Returns {@code json}, {@code csv} or {@code gpx}. */
+    String format(Listing listing) {
+        List<String> formats = listing == Listing.TRACK ? List.of("json", "csv", "gpx") : List.of("json", "csv");
+        String format = read("format", text -> text).orElse("json");
+        if (!formats.contains(format)) {
+            throw new HttpStatusException(
+                    400, "format: is '" + format + "', expected one of " + String.join(", ", formats));
+        }
+        return format;
+    }
+}

@@ -1,0 +1,185 @@
+package io.hereabouts.console.history;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.state.LatestState;
+import io.hereabouts.console.state.PayloadJson;
+import io.hereabouts.console.state.QueryParser;
+import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.history.Coverage;
+import io.hereabouts.history.HistoryException;
+import io.hereabouts.history.HistoryQueries;
+import io.hereabouts.history.HistoryQueries.Presence;
+import io.hereabouts.history.MessageSelection;
+import io.hereabouts.history.Page;
+import io.hereabouts.history.TimeRange;
+import io.hereabouts.history.TrackPoint;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.StageArea;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Paging;
+import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.world.CategoryWarning;
+import io.hereabouts.world.PositionSource;
+import io.hereabouts.world.Resolution;
+import io.hereabouts.world.UnknownReferences;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the requests that read recorded messages: tracks, the entities in an area, and series. Thread-safe. */
+final class MessageEndpoints {
+
+    /** An area around the current position of a vehicle would give a misleading answer about the past. */
+    private static final PositionSource.None NO_POSITIONS =
+            new PositionSource.None("; a query of the history cannot follow a moving entity");
+
+    private final HistoryQueries history;
+    private final LatestState state;
+    private final WorldModel world;
+    private final DescriptorLimits limits;
+    private final Misspellings misspellings;
+
+    MessageEndpoints(HistoryQueries history, LatestState state, WorldModel world, DescriptorLimits limits) {
+        this.history = history;
+        this.state = state;
+        this.world = world;
+        this.limits = limits;
+        this.misspellings = new Misspellings(state, world);
+    }
+
+    void track(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+        EntityId entity =
+                Request.parsed("entity", () -> EntityId.of(request.http().pathParam("entity")));
+        TimeRange range = parameters.range();
+        double tolerance = parameters.tolerance();
+        answer.json().put("type", "FeatureCollection");
+        answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", entity));
+        answer.send(coverage(entity, parameters), (after, limit) -> {
+            Page<TrackPoint> page = history.track(entity, range, Pages.cursor(after), limit);
+            List<TrackPoint> fixes = TrackSimplifier.simplify(page.items(), tolerance);
+            return Pages.Items.of(fixes, page.hasMore(), MessageEndpoints::feature, TrackPoint::cursor);
+        });
+    }
+
+    static ObjectNode feature(TrackPoint fix) {
+        ObjectNode feature = Request.JSON.createObjectNode().put("type", "Feature");
+        feature.putObject("geometry")
+                .put("type", "Point")
+                .putArray("coordinates")
+                .add(fix.location().lon())
+                .add(fix.location().lat());
+        ByteBuffer payload = fix.json() == null ? fix.rawPayload() : StandardCharsets.UTF_8.encode(fix.json());
+        ObjectNode properties =
+                PayloadJson.of(new StatePayload(fix.topic(), fix.time().toEpochMilli(), payload));
+        feature.set("properties", properties.put("replayed", fix.replayed()));
+        return feature;
+    }
+
+    void entities(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+        TimeRange range = parameters.range();
+        Area area = area(
+                request,
+                Request.required(
+                        "within",
+                        parameters.read("within", GeofenceCodec::readSent).orElse(null)));
+        answer.send(coverage(null, parameters), (after, limit) -> {
+            String last = after == null ? null : Paging.Cursor.parse(after).key();
+            Page<Presence> page = history.entities(area, range, last, limit);
+            return Pages.Items.of(
+                    page.items(),
+                    page.hasMore(),
+                    Request.JSON::valueToTree,
+                    each -> new Paging.Cursor(each.entity(), 0));
+        });
+    }
+
+    private Area area(Request request, Geofence within) throws WorldUnavailableException {
+        if (within instanceof Area area) {
+            return area;
+        }
+        if (!(within instanceof Geofence.Resolved named)) {
+            throw new HttpStatusException(400, "within: AROUND (meters) has no center; use CIRCLE (lon lat, meters)");
+        }
+        request.caller().require(Permission.READ_WORLD);
+        PhysicalEntity entity = world.entity(named.entity())
+                .filter(PhysicalEntity::hasGeometry)
+                .orElseThrow(() -> new HttpStatusException(
+                        400,
+                        "within: entity '" + named.entity() + "' is unknown or has no geometry"
+                                + NO_POSITIONS.advice()));
+        return named instanceof Geofence.AroundEntity around
+                ? around.at(entity.geometry())
+                : QueryParser.areaOf(entity);
+    }
+
+    void seriesOfEntity(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+        EntityId entity = Request.required("entity", parameters.id("entity"));
+        String field = Request.required("field", parameters.text("field"));
+        MessageSelection messages =
+                new MessageSelection(parameters.range(), List.of(entity), null, parameters.text("topic"));
+        Pages series = series(messages, field, parameters.step(), answer);
+        answer.warnIfEmpty(() -> misspellings
+                .ofEntity(request, "entity", entity)
+                .or(() -> Optional.of(misspellings.ofField(request, field, List.of(entity)))));
+        answer.send(coverage(entity, parameters), series);
+    }
+
+    void seriesOfNeighborhood(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+        request.caller().require(Permission.READ_WORLD);
+        String field = Request.required("field", parameters.text("field"));
+        Duration step = parameters.step();
+        NeighborhoodDescriptor descriptor =
+                new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
+        Resolution resolution = world.resolve(descriptor, UnknownReferences.REFUSE, NO_POSITIONS);
+        List<CategoryWarning> warnings = CategoryWarning.in(descriptor, resolution, world);
+        if (!warnings.isEmpty()) {
+            answer.warn(CategoryWarning.line(warnings));
+        }
+        List<EntityId> members = descriptor.takesAnyEntity() ? null : resolution.selected();
+        Area area = descriptor
+                .movingStage()
+                .map(stage -> new StageArea(stage.where(), stage.match(), resolution.movingReferences()))
+                .orElse(null);
+        MessageSelection messages = new MessageSelection(parameters.range(), members, area, parameters.text("topic"));
+        answer.warnIfEmpty(() -> Optional.of(
+                members != null && members.isEmpty()
+                        ? "the neighborhood has no entities"
+                        : misspellings.ofField(request, field, resolution.selected())));
+        answer.send(coverage(null, parameters), series(messages, field, step, answer));
+    }
+
+    private Pages series(MessageSelection messages, String field, Duration step, HistoryAnswer answer) {
+        answer.json().put("step", step.toSeconds());
+        return (after, limit) -> new Pages.Items(
+                history.series(messages, field, step).stream()
+                        .<ObjectNode>map(Request.JSON::valueToTree)
+                        .toList(),
+                null);
+    }
+
+    private Coverage coverage(@Nullable EntityId entity, HistoryParameters parameters) throws HistoryException {
+        String topic = parameters.text("topic");
+        List<String> topics = List.of();
+        if (topic != null) {
+            topics = List.of(topic);
+        } else if (entity != null) {
+            topics = state.lastPayloads(entity).stream()
+                    .map(StatePayload::getTopic)
+                    .toList();
+        }
+        return history.messageCoverage(entity, topics, parameters.range(), parameters.now());
+    }
+}

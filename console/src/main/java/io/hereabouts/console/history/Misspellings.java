@@ -1,0 +1,80 @@
+package io.hereabouts.console.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.console.state.LatestState;
+import io.hereabouts.console.state.PayloadJson;
+import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Decimals;
+import io.hereabouts.model.text.Spelling;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks for a misspelled id or field in a request whose result is empty. The latest state and the world model are only
+ * consulted for a caller who may read them. Thread-safe.
+ */
+final class Misspellings {
+
+    private static final int MAX_FIELD_LENGTH = 100;
+
+    private final LatestState state;
+    private final WorldModel world;
+
+    Misspellings(LatestState state, WorldModel world) {
+        this.state = state;
+        this.world = world;
+    }
+
+    /** Returns a warning if the entity in a parameter neither has a state nor is in the world model. */
+    Optional<String> ofEntity(Request request, String parameter, @Nullable EntityId id) {
+        try {
+            boolean isUnknown = id != null
+                    && request.caller().may(Permission.READ_STATE)
+                    && request.caller().may(Permission.READ_WORLD)
+                    && state.isAbsent(id)
+                    && world.entity(id).isEmpty();
+            return isUnknown
+                    ? Optional.of(
+                            parameter + ": '" + id + "' has no state and is not in the world model; check its spelling")
+                    : Optional.empty();
+        } catch (WorldUnavailableException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a warning about a field without values, and suggests a field from the last payloads of some entities. */
+    String ofField(Request request, String field, List<EntityId> entities) {
+        Set<String> known = new TreeSet<>();
+        if (request.caller().may(Permission.READ_STATE)) {
+            entities.stream()
+                    .map(state::lastPayloads)
+                    .filter(payloads -> !payloads.isEmpty())
+                    .limit(1)
+                    .flatMap(List::stream)
+                    .forEach(last -> addNumbers("", PayloadJson.parse(last), known));
+        }
+        Optional<String> meant = Spelling.nearest(field.replaceFirst("^payload\\.", ""), known)
+                .or(() -> known.stream()
+                        .filter(each -> each.endsWith("." + field) || each.equals("."))
+                        .findFirst());
+        return "field: no recorded message in this range has a number in '" + field + "'"
+                + (known.contains(field) ? "" : Spelling.didYouMean(meant));
+    }
+
+    private static void addNumbers(String path, JsonNode value, Set<String> fields) {
+        if (path.length() > MAX_FIELD_LENGTH) {
+            return;
+        }
+        if (Decimals.isDecimal(value.asText())) {
+            fields.add(path.isEmpty() ? "." : path);
+        }
+        value.forEachEntry((name, inner) -> addNumbers(path.isEmpty() ? name : path + "." + name, inner, fields));
+    }
+}

@@ -1,0 +1,43 @@
+package io.hereabouts.console.history;
+
+import io.hereabouts.history.Coverage;
+import io.hereabouts.history.TimeRange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The member {@code recording} of an answer, which says how complete the answer is; see {@link Coverage}. */
+record RecordingStatus(
+        @Nullable Instant until, @Nullable Double lagSeconds, List<String> rules, List<TimeRange> notRecorded) {
+
+    /** A recorder that keeps up is a few seconds behind. */
+    private static final int NORMAL_LAG_SECONDS = 10;
+
+    static RecordingStatus of(Coverage coverage, Instant now) {
+        Instant until = coverage.until();
+        Double lag =
+                until == null ? null : Math.max(0, Duration.between(until, now).toMillis()) / 1_000.0;
+        return new RecordingStatus(until, lag, coverage.rules(), coverage.notRecorded());
+    }
+
+    /** Says in words why a list may be incomplete. */
+    List<String> warnings(Listing listing) {
+        List<String> warnings = new ArrayList<>();
+        if (rules.isEmpty() && listing != Listing.VISITS && listing != Listing.EVENTS) {
+            warnings.add("no rule records these messages; add their topic filter to the rules under 'history'");
+        } else if (lagSeconds == null) {
+            warnings.add("the recorder has not begun yet; if this lasts, run 'hereabouts doctor'");
+        } else if (lagSeconds > NORMAL_LAG_SECONDS) {
+            warnings.add("the recorder is " + Math.round(lagSeconds) + " s behind, so what has arrived since " + until
+                    + " may be missing");
+        }
+        if (!notRecorded.isEmpty()) {
+            TimeRange first = notRecorded.get(0);
+            warnings.add("the time from " + first.from() + " to " + first.to() + " was not recorded, or has expired"
+                    + (notRecorded.size() == 1 ? "" : "; the range has " + notRecorded.size() + " such gaps"));
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,92 @@
+package io.hereabouts.console.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.history.Cursor;
+import io.hereabouts.history.TrackPoint;
+import io.hereabouts.model.geofence.Location;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ExportTest {
+
+    @Test
+    void shouldGiveTheFieldsOfPayloadsTheirOwnColumns() throws Exception {
+        assertThat(csv("{\"speed\":-1.50e3,\n  \"engine\":{\"rpm\":900},\"list\":[{\"a\":1}],\"no\":null}", "on")
+                        .lines())
+                .containsExactly(
+                        "time,lon,lat,topic,replayed,encoding,payload,payload.speed,payload.engine.rpm",
+                        "1970-01-01T00:00:00Z,180.0,-1.0E-5,t,false,json,\"{\"\"speed\"\":-1.50e3,\"\"engine\"\":"
+                                + "{\"\"rpm\"\":900},\"\"list\"\":[{\"\"a\"\":1}],\"\"no\"\":null}\",-1.50e3,900",
+                        "1970-01-01T00:00:00Z,180.0,-1.0E-5,t,false,text,on,,");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "=A1",
+                "+A1",
+                "-1+A1",
+                "@A1",
+                " =A1",
+                "\t=A1",
+                "a;=A1",
+                "a\n=A1",
+                "a;\"=A1",
+                "{\"a\":\"=A1\"}",
+                "{\";=A1\":1}"
+            })
+    void shouldWriteNoFormula(String payload) throws Exception {
+        assertThat(csv(payload).split("[,;\t\r\n]", -1))
+                .filteredOn(cell -> cell.contains("A1"))
+                .isNotEmpty()
+                .noneMatch(cell -> cell.matches("[ \"]*[=+@-].*"));
+    }
+
+    @Test
+    void shouldLimitTheColumnsThatADeviceCanCause() throws Exception {
+        String wide =
+                IntStream.range(0, 5_000).mapToObj(i -> "\"" + i + "\":1").collect(Collectors.joining(",", "{", "}"));
+
+        assertThat(csv("{\"" + "x".repeat(200) + "\":" + wide + "}", wide)
+                        .lines()
+                        .findFirst()
+                        .orElseThrow())
+                .endsWith(",payload.99")
+                .doesNotContain("xx");
+    }
+
+    @Test
+    void shouldWriteOnlyValuesThatGpxAllows() throws Exception {
+        StringWriter out = new StringWriter();
+        Export gpx = Export.gpx("<a&" + (char) 0xFFFF, out);
+        gpx.write(List.of(fix("")));
+        gpx.finish();
+
+        assertThat(out.toString())
+                .contains("<name>&lt;a&amp;?</name>", "<trkpt lat=\"-0.00001\" lon=\"-180\">")
+                .endsWith("</trkseg></trk></gpx>\n");
+    }
+
+    private static String csv(String... payloads) throws IOException {
+        StringWriter out = new StringWriter();
+        Export.csv(Listing.TRACK, out)
+                .write(Stream.of(payloads).map(ExportTest::fix).toList());
+        return out.toString();
+    }
+
+    private static JsonNode fix(String payload) {
+        return MessageEndpoints.feature(new TrackPoint(
+                new Cursor(Instant.EPOCH, 0), new Location(180, -1e-5), "t", null, UTF_8.encode(payload), false));
+    }
+}
