@@ -256,7 +256,7 @@ class TrackerIT {
 
         await().untilAsserted(() -> assertThat(
                         api.expect(200, "GET", "rules/status", "").toString())
-                .contains("rules.file is refused: line 7: silence.vans.after"));
+                .contains("rules.file is refused: line 10: silence.vans.after"));
         assertThat(api.expect(409, "PUT", "rules", "{}").toString()).contains(file + " owns the rules");
     }
 
