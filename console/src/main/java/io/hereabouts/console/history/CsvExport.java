@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.console.state.PayloadJson;
+import io.hereabouts.model.text.Decimals;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.LinkedHashMap;
@@ -26,11 +27,10 @@ final class CsvExport implements Export {
     private static final int MAX_NAME_LENGTH = 100;
 
     /**
-     * Matches where a spreadsheet could see the start of a formula, which a device could use to attack the reader. In
-     * many locales, a spreadsheet also splits cells at semicolons, and then ignores our quotes.
+     * Matches a separator before a formula, with which a device could attack the reader. In many locales, a spreadsheet
+     * splits cells at semicolons instead of commas, and then ignores our quotes.
      */
-    private static final Pattern FORMULA =
-            Pattern.compile("(?<=^|[;\\t\\r\\n])(?=[ \"]*+[=+@-])(?![+-][\\d.]++([eE][+-]?\\d++)?(;|\\z))");
+    private static final Pattern BEFORE_FORMULA = Pattern.compile("[;\\t\\r\\n](?=[ \"]*+[=+@-])");
 
     private static final Pattern INDENTATION = Pattern.compile("[\\t\\r\\n]\\s*+");
 
@@ -73,8 +73,14 @@ final class CsvExport implements Export {
     }
 
     private void print(Stream<String> cells) throws IOException {
-        CSVFormat.RFC4180.printRecord(
-                out, cells.map(cell -> FORMULA.matcher(cell).replaceAll("'")).toArray());
+        CSVFormat.RFC4180.printRecord(out, cells.map(CsvExport::withoutFormulas).toArray());
+    }
+
+    private static String withoutFormulas(String cell) {
+        // The added semicolon stands for the start of the cell.
+        return Decimals.isDecimal(cell)
+                ? cell
+                : BEFORE_FORMULA.matcher(";" + cell).replaceAll("$0'").substring(1);
     }
 
     /** Returns the payload of a fix if it is JSON, and otherwise an empty string. */

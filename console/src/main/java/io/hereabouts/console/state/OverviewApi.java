@@ -13,9 +13,6 @@ import java.time.Duration;
 /** The endpoint {@code /api/overview}, which the console's start view polls every second. Thread-safe. */
 public final class OverviewApi {
 
-    private static final int DEFAULT_LIMIT = 100;
-    private static final int MAX_LIMIT = 1_000;
-
     private final LatestState state;
 
     /**
