@@ -44,13 +44,16 @@ export type Overview = Schemas['Overview'];
 export type Payload = Schemas['Payload'];
 export type Problem = Schemas['Error'];
 export type RecentEvents = Schemas['Events'];
+export type Recording = Schemas['Recording'];
 export type RuleGuess = Schemas['RuleGuess'];
 export type RulePreview = Schemas['RulePreview'];
 export type RulesStatus = Schemas['RulesStatus'];
 export type SampleMessage = Schemas['SampleMessage'];
+export type Series = Schemas['Series'];
 export type Session = Schemas['Session'];
 export type StateFeature = Schemas['StateFeature'];
 export type UploadProgress = Schemas['UploadProgress'];
+export type Visits = Schemas['Visits'];
 export type WebhookStatus = Schemas['WebhookStatus'];
 export type WebhookTest = Schemas['WebhookTest'];
 

@@ -59,8 +59,8 @@ describe('the rows of events.js', () => {
     const event = { event: 'enter', entity: 'bus/7', geofence: 'site/1', geofenceName: 'Depot', time: '2020-05-04' };
 
     it('should mark only a replayed event as replayed', () => {
-        assert.deepEqual(texts(eventRow({ ...event, replayed: true }), '.badge'), ['enter', 'replayed']);
-        assert.deepEqual(texts(eventRow({ ...event, replayed: false }), '.badge'), ['enter']);
+        assert.match(eventRow({ ...event, replayed: true }).textContent, /replayed/);
+        assert.doesNotMatch(eventRow({ ...event, replayed: false }).textContent, /replayed/);
     });
 
     it('should show the name of the geofence, or else its id', () => {

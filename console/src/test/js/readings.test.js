@@ -9,11 +9,6 @@ const at = (minute) => new Date(minute * 60_000).toISOString();
 const json = (payload, minute = 0, topic = 'fleet') => ({ topic, time: at(minute), encoding: 'json', payload });
 
 describe('readings.js', () => {
-    const speeds = (id) =>
-        readingsOf(id)
-            .get('fleet')
-            .samples.map(({ numbers }) => numbers.get('speed'));
-
     it('should flatten a payload, but keep an array of plain values on one line', () => {
         assert.deepEqual(
             Object.fromEntries(fieldsOf(json({ door: { open: true }, at: [1, 2], axles: [{ load: 3 }] }))),
@@ -29,15 +24,15 @@ describe('readings.js', () => {
 
     it('should ignore a live payload that is older than the last one', () => {
         record('late', [json({ speed: 57 }, 2), json({ speed: 3 }, 3), json({ speed: 99 }, 1)]);
-        assert.deepEqual(speeds('late'), [57, 3]);
+        assert.equal(numberOf('late', 'speed'), 3);
     });
 
     it('should take an older payload from the latest state only if the tracker has received it later', () => {
         record('replayed', [json({ speed: 57 }, 5)], at(10));
         record('replayed', [json({ speed: 99 }, 1)], at(10));
-        assert.deepEqual(speeds('replayed'), [57]);
+        assert.equal(numberOf('replayed', 'speed'), 57);
         record('replayed', [json({ speed: 3 }, 1)], at(11));
-        assert.deepEqual(speeds('replayed'), [3]);
+        assert.equal(numberOf('replayed', 'speed'), 3);
     });
 
     it('should return the newest value of a field on any topic name, if that is a number or a boolean', () => {
@@ -48,9 +43,7 @@ describe('readings.js', () => {
         );
     });
 
-    it('should limit the samples, topic names and entities that it keeps', () => {
-        for (let minute = 0; minute < 700; minute++) record('busy', [json({ speed: minute }, minute)]);
-        assert.deepEqual([speeds('busy').length, speeds('busy').at(-1)], [601, 699]);
+    it('should limit the topic names and entities that it keeps', () => {
         for (let topic = 0; topic < 20; topic++) record('busy', [json(1, 0, `topic/${topic}`)]);
         assert.equal(readingsOf('busy').size, 16);
         for (let entity = 0; entity < 20_000; entity++) record(`entity/${entity}`, [json(1)]);

@@ -19,3 +19,5 @@ collections:
     dwell: 30
 silence:
   buses: {topic: 'vehicles/#', after: 15}
+history:
+  town: {keep: 1d}

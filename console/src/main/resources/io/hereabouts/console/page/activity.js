@@ -1,15 +1,13 @@
-// The parts of an entity's card that update periodically: when it last published, its readings with a chart, the
-// entities inside it, and its recent events.
+// The parts of an entity's card that update periodically: when it last published, its readings, the entities inside
+// it, and its recent events.
 
-import { get, session } from './api.js';
-import { chart, drawChart } from './chart.js';
+import { get, session, settled } from './api.js';
 import { h, patch } from './dom.js';
 import { eventRow } from './events.js';
 import { readingsOf, record } from './readings.js';
-import { state } from './state.js';
 import { thingsInView } from './things.js';
 import { age, clock, moment } from './time.js';
-import { messageOf, number, required } from './values.js';
+import { messageOf, number } from './values.js';
 
 /** @import { Entity, StateFeature, TrackerEvent } from '#api' */
 /** @import { Child } from '#elements' */
@@ -108,122 +106,67 @@ function occupants(site, answer, open) {
         const since = properties.geofences?.find(({ geofence }) => geofence === site.id)?.since;
         return h('button.item', { onclick: () => open(id) }, id, since && h('span.hint', `since ${moment(since)}`));
     };
-    return [h('h3', `Inside: ${inside.length}${answer.next ? ' and more' : ''}`), h('div.list', inside.map(row))];
+    return [h('h3', `Inside: ${inside.length}${answer.next ? ' and more' : ''}`), h('div.list.rows', inside.map(row))];
 }
 
-/**
- * Returns the field to chart until the user chooses one: the field selected in "Color by", or else the first field
- * whose value has changed, or else the first that is not an id.
- *
- * @param {Map<string, Reading>} readings
- */
-function firstChoice(readings) {
-    const all = [...readings].flatMap(([topic, { numbers, samples }]) =>
-        [...numbers].map(([field, value]) => {
-            const hasVaried = samples.some((sample) => sample.numbers.get(field) !== value);
-            return { topic, field, hasVaried };
-        }),
+/** @param {[string, Reading]} reading */
+const readingSection = ([topic, { time, fields }]) =>
+    h(
+        'section.reading',
+        h('div', h('h3', topic), h('time.hint', moment(time))),
+        h(
+            'dl.pairs',
+            fields.map(([field, value]) => [h('dt', field), h('dd', `${value}`)]),
+        ),
     );
-    return (
-        all.find(({ field }) => field === state.field) ??
-        all.find(({ hasVaried }) => hasVaried) ??
-        all.find(({ field }) => !/id$/i.test(field))
-    );
-}
 
 /**
- * Creates the updating part of an entity's card, and returns `{element, refresh}`. `refresh` queries the server,
- * updates the element, and returns the entity's latest state, if any.
+ * Creates the updating parts of an entity's card. `refresh` queries the server, updates `element`, and returns the
+ * entity's latest state, if any. `refreshEvents` updates `eventList`. The two are separate, because the events come from
+ * the history database, whose failure must not delay the latest state.
  *
  * @param {string} id
  * @param {Entity | null} site the entity's Feature in the world model, or null
  * @param {(id: string) => unknown} open a function that opens the card of another entity id
  */
 export function activity(id, site, open) {
-    const [top, topics, caption, bottom] = [h('div.stack'), h('div.stack'), h('p.hint'), h('div.stack')];
-    const figure = h('div', { hidden: true }, caption, chart);
-    /** @type {{topic: string, field: string} | undefined} */
-    let chosen;
-
-    function renderReadings() {
-        const readings = readingsOf(id);
-        const charted =
-            chosen && readings.get(chosen.topic)?.numbers.has(chosen.field) ? chosen : firstChoice(readings);
-        /**
-         * @param {string} topic
-         * @param {string} field
-         * @param {boolean} isNumber
-         */
-        const name = (topic, field, isNumber) => {
-            const onclick = () => {
-                chosen = { topic, field };
-                renderReadings();
-            };
-            const ariaCurrent = topic === charted?.topic && field === charted.field;
-            return isNumber ? h('button.link', { onclick, ariaCurrent, title: `Chart ${field}` }, field) : field;
-        };
-        /** @param {string} topic */
-        const section = (topic) => {
-            const { time, fields, numbers } = required(readings.get(topic));
-            return h(
-                'section.reading',
-                h('div', h('h3', topic), h('time.hint', moment(time))),
-                h(
-                    'dl.pairs',
-                    fields.map(([field, value]) => [
-                        h('dt', name(topic, field, numbers.has(field))),
-                        h('dd', `${value}`),
-                    ]),
-                ),
-            );
-        };
-        patch(topics, [...readings.keys()].sort().map(section));
-        figure.hidden = !charted;
-        if (!charted || !element.contains(chart)) return;
-        const { samples } = required(readings.get(charted.topic));
-        chart.hidden = samples.length < 2;
-        patch(
-            caption,
-            chart.hidden
-                ? `A chart of ${charted.field} begins with its next value.`
-                : `${charted.field} since this page opened`,
-        );
-        drawChart(charted.field, samples);
-    }
+    const [top, topics, bottom] = [h('div.stack'), h('div.stack'), h('div.stack')];
+    const eventList = h('div.stack.activity');
+    /** @type {TrackerEvent[]} */
+    let events = [];
 
     async function refresh() {
-        const mayRead = session.permissions.readState;
         try {
-            const [latest, inside, recent] = await Promise.all([
+            const [latest, inside] = await Promise.all([
                 stateOf(id),
-                mayRead && site ? occupantsOf(site) : null,
-                mayRead ? get('events', { entity: id, limit: MAX_EVENTS }) : null,
+                session.permissions.readState && site ? occupantsOf(site) : null,
             ]);
-            const events = recent?.events ?? [];
-            /** @param {TrackerEvent} event */
-            const other = ({ entity, geofence }) => (entity === id ? (geofence ?? id) : entity);
             const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
-            patch(top, isUnknown ? h('p.hint', 'Nothing is known about this entity.') : status(latest, events, open));
-            patch(
-                bottom,
-                occupants(site, inside, open),
-                events.length > 0 && [
-                    h('h3', 'Recent events'),
-                    h(
-                        'div.list',
-                        events.map((event) => eventRow(event, () => open(other(event)))),
-                    ),
-                ],
-            );
+            patch(top, isUnknown ? h('p.hint', 'This entity has no latest state.') : status(latest, events, open));
+            patch(bottom, occupants(site, inside, open));
             return latest;
         } catch (error) {
             patch(top, h('p.warning', `This card is not up to date. ${messageOf(error)}`));
             return null;
         } finally {
-            renderReadings();
+            patch(topics, [...readingsOf(id)].sort(([a], [b]) => (a < b ? -1 : 1)).map(readingSection));
         }
     }
 
-    const element = h('div.stack.activity', top, topics, figure, bottom);
-    return { element, refresh };
+    async function refreshEvents() {
+        if (!session.permissions.readHistory) return;
+        const { value, error } = await settled(get('events', { entity: id, limit: MAX_EVENTS }));
+        events = value?.events ?? events;
+        /** @param {TrackerEvent} event */
+        const row = (event) => eventRow(event, () => open(event.entity === id ? (event.geofence ?? id) : event.entity));
+        patch(
+            eventList,
+            events.length > 0 && [
+                h('h3', 'Recent events', error && ' (not up to date)'),
+                h('div.list', events.map(row)),
+            ],
+        );
+    }
+
+    return { element: h('div.stack.activity', top, topics, bottom), eventList, refresh, refreshEvents };
 }

@@ -1,6 +1,7 @@
 // The Build view: a form that edits the subscription in the page's state, and a map preview of the entities it selects.
 
 import { ApiError, getEntity, latest, post, session, settled } from './api.js';
+import { chartNeighborhood } from './buildhistory.js';
 import { suggestCategories } from './categories.js';
 import { choose } from './choices.js';
 import { $, closer, fill, findAll, h } from './dom.js';
@@ -490,6 +491,8 @@ const evaluate = latest(
         showStages(ofStages);
         showGeofence(ofGeofence);
         showResolution(resolution.value ?? {});
+        const isMoving = Boolean(resolution.value?.stages.some(({ moving }) => moving));
+        chartNeighborhood(descriptor && resolution.value && open < 0 ? { descriptor, isMoving } : null);
         if (isPasted) revealResult([...ofStages, ...ofGeofence]);
         isPasted = false;
         report(resolution.error ?? constraint.error);

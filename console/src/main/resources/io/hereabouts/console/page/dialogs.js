@@ -29,8 +29,9 @@ function show(dialog) {
  * @param {string} question
  * @param {string} consequence
  * @param {string} action
+ * @param {Child} [option] a control below the consequence
  */
-export async function confirmed(question, consequence, action) {
+export async function confirmed(question, consequence, action, option) {
     /**
      * @param {'button' | 'button.danger'} selector
      * @param {string} label
@@ -45,6 +46,7 @@ export async function confirmed(question, consequence, action) {
             'div.stack',
             h('h2', question),
             h('p', consequence),
+            option,
             h('div.chips', choice('button', 'Keep', ''), choice('button.danger', action, action)),
         ),
     );

@@ -2,7 +2,7 @@
 
 import { h } from './dom.js';
 import { payloadSummary } from './overview.js';
-import { age, clock } from './time.js';
+import { age, CLOCK, clock, DAY, now } from './time.js';
 import { number, parseForeign } from './values.js';
 
 /** @import { Message, TrackerEvent } from '#api' */
@@ -13,6 +13,9 @@ import { number, parseForeign } from './values.js';
 const TONES = new Map(
     Object.entries({ enter: 'good', resumed: 'good', cleared: 'good', exit: 'warn', silent: 'bad', raised: 'bad' }),
 );
+
+/** An older event, and any event of a replay, is shown with its clock time instead of its age. */
+const RECENT_MILLIS = 3_600_000;
 
 /** The words for each `reason` of an event. */
 const REASONS = new Map(
@@ -57,7 +60,11 @@ export function eventRow(
     { event, rule, entity, geofence, geofenceName, time, replayed, distance, reason, payload },
     onclick,
 ) {
+    const date = new Date(time);
+    const isDated = Number.isFinite(+date) && (replayed || now() - +date >= RECENT_MILLIS);
     const details = [
+        isDated && DAY.format(date) !== DAY.format(now()) && DAY.format(date),
+        replayed && 'replayed',
         distance != null && rule,
         reason && (REASONS.get(reason) ?? reason),
         distance != null && `${number(Math.round(distance))}\u00a0m apart`,
@@ -80,8 +87,7 @@ export function eventRow(
             ),
             details.length > 0 && h('span.hint', details.join(' · ')),
         ),
-        replayed && h('span.badge.plain', 'replayed'),
-        h('time.hint', age(time)),
+        h('time.hint', isDated ? CLOCK.format(date) : age(time)),
     );
 }
 

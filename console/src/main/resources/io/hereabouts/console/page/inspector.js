@@ -4,12 +4,14 @@
 import { activity, stateOf } from './activity.js';
 import { alertsOf } from './alerts.js';
 import { getEntity, latest, poll, session, statusOf } from './api.js';
+import { showHistory, showPresent } from './cardhistory.js';
 import { choices } from './choices.js';
 import { $, closer, fill, focused, h, pairs } from './dom.js';
 import { editButton } from './drawing.js';
+import { forgetButton } from './forget.js';
 import { entitiesAt, fit, geoJson, lonLat, map, mapZoom, overlay } from './map.js';
 import { movePublisher, publisher } from './publisher.js';
-import { editStarted, mapClicked, worldChanged } from './signals.js';
+import { editStarted, mapClicked, pastShown, worldChanged } from './signals.js';
 import { state, update, watch } from './state.js';
 import { MOVE_MILLIS, thingAt, thingsInView } from './things.js';
 import { required } from './values.js';
@@ -35,7 +37,8 @@ const highlight = overlay(2);
 /**
  * The open entity card, or null if no entity card is open.
  *
- * @type {{id: string, entity: Entity | null, follow: HTMLButtonElement} & ReturnType<typeof activity> | null}
+ * @type {{id: string, entity: Entity | null, known: StateFeature | null, follow: HTMLButtonElement}
+ *     & ReturnType<typeof activity> | null}
  */
 let card = null;
 
@@ -64,13 +67,15 @@ function clear() {
         if ($('inspector').contains(document.activeElement)) next?.focus({ preventScroll: true });
     card = null;
     show(null);
+    showHistory(null);
     fill($('inspector'));
     highlight([]);
 }
 
 function close() {
     clear();
-    update({ entity: '' });
+    // The chart of the Build view uses the time range too.
+    update({ entity: '', range: state.view === 'build' ? state.range : '' });
 }
 
 /**
@@ -123,6 +128,7 @@ function followButton() {
     const button = h('button', { ariaPressed: false, hidden: true }, 'Follow');
     button.onclick = () => {
         button.ariaPressed = String(button.ariaPressed !== 'true');
+        showPresent();
         refresh();
     };
     return button;
@@ -143,11 +149,16 @@ async function render(signal, { id, at, zoom, entities = [] }) {
     const geometry = fix ? new ol.geom.Point(fix) : shape && geoJson.readGeometry(shape);
     mark(fix ? null : geometry);
     if (zoom && geometry) reveal(geometry);
-    card = id
-        ? { id, entity, follow: followButton(), ...activity(id, entity, (other) => inspect({ id: other, zoom: true })) }
-        : null;
+    /** @param {string} other */
+    const openOther = (other) => inspect({ id: other, zoom: true });
+    card = id ? { id, entity, known, follow: followButton(), ...activity(id, entity, openOther) } : null;
     const name = entity?.name;
     const alerts = alertsOf(entity);
+    const description = [alerts?.list, pairs(Object.entries(entity?.properties ?? {}))];
+    const past = [
+        showHistory(id ? { id, entity, latest: () => card?.known ?? null, open: openOther } : null, zoom),
+        card?.eventList,
+    ];
     const others = [
         ...entities.filter((each) => each.id !== id),
         ...(id && at ? [{ id: undefined, name: 'This place', category: at.join(', ') }] : []),
@@ -161,9 +172,9 @@ async function render(signal, { id, at, zoom, entities = [] }) {
         ),
         h('div.chips', card?.follow, entity && editButton(entity.id), alerts?.button),
         card?.element,
-        alerts?.list,
-        pairs(Object.entries(entity?.properties ?? {})),
+        known ? [past, description] : [description, past],
         publisher(id, fix ? lonLat(fix) : entity?.geometry ? null : at),
+        id && (known || !entity?.geometry) && forgetButton(id, close),
         others.length > 0 &&
             h(
                 'div',
@@ -172,6 +183,7 @@ async function render(signal, { id, at, zoom, entities = [] }) {
             ),
     );
     refresh();
+    refreshEvents();
 }
 
 /** The entity id of the most recent call to `show`, or an empty string. */
@@ -218,7 +230,9 @@ export const searchResult = (id, name, hint) =>
 const refresh = poll(MOVE_MILLIS, async () => {
     const refreshed = card;
     if (!refreshed?.element.isConnected) return;
-    const fix = fixOf(refreshed.id, await refreshed.refresh());
+    const known = await refreshed.refresh();
+    refreshed.known = known ?? refreshed.known;
+    const fix = fixOf(refreshed.id, known);
     if (card !== refreshed || !fix) return;
     card.follow.hidden = false;
     movePublisher($('inspector'), lonLat(fix));
@@ -227,9 +241,14 @@ const refresh = poll(MOVE_MILLIS, async () => {
         map.getView().animate({ center: fix, duration: MOVE_MILLIS, easing: ol.easing.linear });
 });
 
-map.on('pointerdrag', () => {
+const refreshEvents = poll(MOVE_MILLIS, () => card?.element.isConnected && card.refreshEvents());
+
+function stopFollowing() {
     if (card) card.follow.ariaPressed = 'false';
-});
+}
+
+map.on('pointerdrag', stopFollowing);
+pastShown.listen(stopFollowing);
 
 /**
  * @param {AbortSignal} signal

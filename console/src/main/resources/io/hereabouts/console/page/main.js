@@ -22,7 +22,7 @@ function login() {
 async function start() {
     const nav = required(document.querySelector('nav'));
     const tabs = [...nav.querySelectorAll('button')];
-    tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '' })));
+    tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '', range: '' })));
     const { readState, readWorld } = session.permissions;
     if (state.view === 'now' && !readState) replace({ view: readWorld ? 'world' : 'live' });
     watch(['view'], () => {

@@ -1,7 +1,7 @@
 // The Now view: the latest state of entities as a list and on the map, and the tracker's recent events. The server
 // searches the state and groups the markers, so the page does the same work for a million entities as for two thousand.
 
-import { get, latest, poll, session } from './api.js';
+import { get, latest, poll, session, settled } from './api.js';
 import { $, fill, findAll, h, patch } from './dom.js';
 import { eventRow } from './events.js';
 import { inspect, searchResult } from './inspector.js';
@@ -30,8 +30,8 @@ let limit = PAGE;
  * @type {Overview | null}
  */
 let overview = null;
-/** @type {RecentEvents | null} */
-let recent = null;
+/** @type {RecentEvents['events']} */
+let events = [];
 
 /**
  * Whether the map may still move by itself to the largest cluster of entities. It does so at first, and whenever the
@@ -130,8 +130,8 @@ const isAimingAtEvent = () =>
         matchMedia('(hover: hover)').matches ? 'button:hover, :focus-visible' : ':focus-visible',
     );
 
-/** @param {RecentEvents} answer */
-function renderEvents({ events, warnings }) {
+/** @param {string[]} warnings */
+function renderEvents(warnings) {
     const hint = $('now-search').value
         ? 'No recent event matches the search.'
         : 'No events yet. Rules cause events, such as an arrival at a site.';
@@ -139,7 +139,7 @@ function renderEvents({ events, warnings }) {
         $('now-events'),
         warnings.map((warning) => h('p.warning', warning)),
         events.map((event) => eventRow(event, () => inspect({ id: event.entity, zoom: true }))),
-        events.length === 0 && h('p.hint', hint),
+        events.length + warnings.length === 0 && h('p.hint', hint),
     );
 }
 
@@ -154,13 +154,7 @@ async function load(signal) {
         if (densest && mayFit) fitDegrees(densest);
         if (densest) fitted = entities;
     }
-    const answers = await Promise.all([
-        get('overview', { ...query, bbox: viewport() }, signal),
-        get('events', { q, limit: 30 }, signal),
-    ]);
-    overview = answers[0];
-    // The event list is not updated while the user is about to click a row, because the row would move away.
-    if (!recent || !isAimingAtEvent()) recent = answers[1];
+    overview = await get('overview', { ...query, bbox: viewport() }, signal);
     for (const { id, properties } of [...overview.markers, ...overview.list])
         record(id, properties.payloads ?? [], properties.lastHeard);
     renderMarkers(overview.markers);
@@ -174,10 +168,19 @@ const refresh = poll(MOVE_MILLIS, async () => {
         (error) => `This list and the map are not up to date. ${error.message}`,
     );
     patch($('now-warning'), warning);
-    if (!overview || !recent) return;
+    if (!overview) return;
     renderList(overview);
-    renderEvents(recent);
     repaint();
+});
+
+// The events have a poll of their own, so that the list and the map do not depend on the history database.
+const refreshEvents = poll(MOVE_MILLIS, async () => {
+    if (state.view !== 'now' || !session.permissions.readHistory) return;
+    const query = { q: $('now-search').value.trim(), limit: 30 };
+    const { value, error } = await settled(get('events', query, AbortSignal.timeout(TIMEOUT_MILLIS)));
+    // The event list is not updated while the user is about to click a row, because the row would move away.
+    if (value && !isAimingAtEvent()) events = value.events;
+    renderEvents(value?.warnings ?? [`Cannot read the events: ${error?.message}`]);
 });
 
 /** Lists the entities of the world model, such as districts or stops, that match the Now view's search text. */
@@ -196,8 +199,12 @@ const findPlaces = latest(
 function search() {
     limit = PAGE;
     refresh();
+    refreshEvents();
     findPlaces();
 }
+
+if (!session.permissions.readHistory)
+    fill($('now-events'), h('p.hint', 'To see events here, ask for the permission read-history.'));
 
 if (session.permissions.readState) {
     $('now-search').oninput = $('now-silent').onchange = search;

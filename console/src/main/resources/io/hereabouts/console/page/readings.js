@@ -1,6 +1,5 @@
 // Stores the payloads that have arrived since the page opened, from the latest state and from the live subscription.
-// For each entity and topic name, a "reading" has the fields of the last payload, and samples of earlier numeric values
-// for the chart.
+// For each entity and topic name, a "reading" has the fields of the last payload.
 
 import { now } from './time.js';
 import { required } from './values.js';
@@ -8,13 +7,12 @@ import { required } from './values.js';
 /** @import { Payload } from '#api' */
 
 /** @typedef {[path: string, value: unknown]} Field */
-/** @typedef {{time: number, numbers: Map<string, number>}} Sample */
-/** @typedef {Sample & {heard: number, fields: Field[], samples: Sample[]}} Reading */
+/** @typedef {{time: number, heard: number, fields: Field[], numbers: Map<string, number>}} Reading */
 
 const MAX_ENTITIES = 20_000;
 const MAX_TOPICS = 16;
 
-/** The maximum number of values in all samples together. Beyond it, the least recently changed entities are evicted. */
+/** The maximum number of values in all readings. Beyond it, the least recently changed entities are evicted. */
 const MAX_VALUES = 1_000_000;
 
 /**
@@ -26,8 +24,7 @@ const entities = new Map();
 let storedValues = 0;
 
 /** @param {Map<string, Reading>} topics */
-const valuesIn = (topics) =>
-    [...topics.values()].reduce((sum, { fields, samples }) => sum + fields.length * samples.length, 0);
+const valuesIn = (topics) => [...topics.values()].reduce((sum, { fields }) => sum + fields.length, 0);
 
 /**
  * @param {unknown} value
@@ -62,11 +59,11 @@ export function fieldsOf({ encoding, payload }) {
 }
 
 /**
- * Returns the fields that can be charted, as a Map from name to number. Booleans become 0 and 1.
+ * Returns the fields that can color a marker, as a Map from name to number. Booleans become 0 and 1.
  *
  * @param {Field[]} fields
  */
-const numbersOf = (fields) =>
+export const numbersOf = (fields) =>
     new Map(
         fields
             .filter(([, value]) => typeof value === 'boolean' || Number.isFinite(value))
@@ -90,14 +87,8 @@ export function record(id, payloads, lastHeard) {
         const time = Date.parse(payload.time);
         if (last && time <= last.time && (lastHeard ? heard <= last.heard : time < last.time)) continue;
         const fields = fieldsOf(payload);
-        const numbers = numbersOf(fields);
-        // Half of MAX_VALUES is divided among the readings. The rest is for entities that are new or have stopped
-        // publishing.
-        const share = MAX_VALUES / 2 / (entities.size * topics.size * fields.length);
-        const kept = Math.min(600, Math.max(10, Math.floor(share)));
-        const earlier = last?.samples.filter((sample) => sample.time < time).slice(-kept) ?? [];
         topics.delete(payload.topic);
-        topics.set(payload.topic, { time, heard, fields, numbers, samples: [...earlier, { time, numbers }] });
+        topics.set(payload.topic, { time, heard, fields, numbers: numbersOf(fields) });
         entities.delete(id);
         entities.set(id, topics);
     }

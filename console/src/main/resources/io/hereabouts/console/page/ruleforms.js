@@ -249,6 +249,21 @@ export const FORMS = {
             ...COLLECTION_DETAILS,
         ],
     },
+    history: {
+        key: 'history',
+        title: 'Record history',
+        example: 'Keep positions and values, for tracks and charts.',
+        name: 'history',
+        fields: [
+            { ...TOPIC, hint: 'Recording begins with the oldest message that Kafka still has.' },
+            {
+                name: 'keep',
+                label: 'Keep each message for',
+                placeholder: '90d',
+                hint: 'From 1d to 3650d. The days count from the arrival of the message, also for a replay.',
+            },
+        ],
+    },
     device: {
         key: 'publish',
         title: 'Device rule',

@@ -31,6 +31,7 @@ const HEADINGS = new Map(
         alarms: 'Alarms',
         silence: 'Silent devices',
         webhooks: 'Webhooks',
+        history: 'History',
         publish: 'Device rules',
         subscriptions: 'Named subscriptions',
     }),
@@ -48,6 +49,8 @@ const STATES = {
  * @type {TrackerEvent[] | null}
  */
 let events = null;
+/** @type {string[]} */
+let eventWarnings = [];
 
 /**
  * How many rules are listed under each key, if the user has asked for more.
@@ -268,6 +271,7 @@ function render() {
         status?.file &&
             h('p.card', 'The file ', h('code', status.file), ' owns the rules. To change them, edit that file.'),
         status && warnings(status).map((text) => text && h('p.warning', text)),
+        rules.length > 0 && eventWarnings.map((text) => h('p.warning', text)),
     );
     if (version == null) return;
     patch(
@@ -279,17 +283,18 @@ function render() {
 
 const refresh = poll(3000, async () => {
     if (state.view !== 'rules' || !session.permissions.administer) return;
-    const [loaded, recent] = await Promise.all([
-        settled(loadRules()),
-        settled(session.permissions.readState ? get('events', { perRule: MAX_EVENTS, limit: 1000 }) : undefined),
-    ]);
-    const failure = loaded.error ?? recent.error;
-    events = recent.value?.events ?? events;
-    patch(
-        $('rules-error'),
-        failure ? `This page is not up to date. ${failure.message}` : recent.value?.warnings.join('; '),
-    );
+    const { error } = await settled(loadRules());
+    patch($('rules-error'), error && `This page is not up to date. ${error.message}`);
     render();
+});
+
+// The events have a poll of their own, so that the rules do not depend on the history database.
+const refreshEvents = poll(3000, async () => {
+    if (state.view !== 'rules' || !session.permissions.administer || !session.permissions.readHistory) return;
+    const { value, error } = await settled(get('events', { perRule: MAX_EVENTS, limit: 1000 }));
+    events = value?.events ?? null;
+    eventWarnings = value?.warnings ?? [`Cannot read the events: ${error?.message}`];
+    if (book.version != null) render();
 });
 
 if (session.permissions.administer) {
@@ -302,6 +307,7 @@ if (session.permissions.administer) {
         );
     };
     watch(['view'], refresh);
+    watch(['view'], refreshEvents);
     watch(['view'], dismiss);
     rulesSaved.listen((outcome) => {
         if (state.view !== 'rules') return;

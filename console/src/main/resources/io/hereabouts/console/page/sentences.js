@@ -3,7 +3,7 @@
 import { bodyOf, PRESETS } from './bodies.js';
 import { h } from './dom.js';
 import { idOf, stagesOf, textAt, valueAt } from './ruleset.js';
-import { number } from './values.js';
+import { count, number } from './values.js';
 
 /** @import { Child } from '#elements' */
 /** @import { Keys, Rule } from './ruleset.js' */
@@ -95,6 +95,13 @@ function silence(keys) {
 }
 
 /** @param {Keys} keys */
+function history(keys) {
+    const keep = textAt(keys, 'keep') || '90d';
+    const days = /^\d+d$/.test(keep) ? count(parseInt(keep), 'day') : code(keep);
+    return say`Records the messages of all entities${onTopic(keys)}, and keeps them for ${days}.`;
+}
+
+/** @param {Keys} keys */
 function webhook(keys) {
     // The path of a URL often contains a token, which should not be on the screen.
     const host = /^\w+:\/\/([^/?#]*)/.exec(textAt(keys, 'url'))?.[1] ?? '';
@@ -136,6 +143,7 @@ const KINDS = new Map(
         collections: collection,
         alarms: alarm,
         silence,
+        history,
         webhooks: webhook,
         publish,
         subscriptions: subscription,

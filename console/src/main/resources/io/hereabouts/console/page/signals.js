@@ -39,6 +39,9 @@ export const worldWritten = new Signal();
  */
 export const mapClicked = new Signal();
 
+/** The slider of a track shows the vehicle at an earlier position. */
+export const pastShown = new Signal();
+
 /** The page has read the rules or their status. */
 export const rulesLoaded = new Signal();
 

@@ -58,15 +58,15 @@ const dot = (color, radius, width) =>
 
 /**
  * Returns the style of a highlighted feature. The feature's property `colour` names a CSS variable, and its properties
- * `dashed`, `pale` and `hollow` are optional flags.
+ * `dashed`, `pale`, `faint` and `hollow` are optional flags.
  *
  * @param {FeatureLike} feature
  */
 export function overlayStyle(feature) {
-    const { colour: name = 'accent', dashed, pale, hollow } = feature.getProperties();
+    const { colour: name = 'accent', dashed, pale, faint, hollow } = feature.getProperties();
     const shape = dimension(feature);
-    return cached(`overlay ${name} ${dashed} ${pale} ${hollow} ${shape}`, () => {
-        const color = faded(colour(name), pale ? 0.55 : 1);
+    return cached(`overlay ${name} ${dashed} ${pale} ${faint} ${hollow} ${shape}`, () => {
+        const color = faded(colour(name), faint ? 0.3 : pale ? 0.55 : 1);
         return new Style({
             zIndex: -shape,
             image: dot(color, 5, 1.5),

@@ -4,15 +4,16 @@
 
 import { $, fill, findAll, h } from './dom.js';
 import { map } from './map.js';
-import { numberOf, readingsOf } from './readings.js';
+import { fieldsOf, numberOf, numbersOf, readingsOf } from './readings.js';
 import { state, update, watch } from './state.js';
 import { colour } from './styles.js';
-import { age, now } from './time.js';
+import { age, CLOCK, now } from './time.js';
 import { number, required } from './values.js';
 
 /** @import { Coordinate } from 'ol/coordinate.js' */
 /** @import { Extent } from 'ol/extent.js' */
 /** @import { Pixel } from 'ol/pixel.js' */
+/** @import { Fix } from './fixes.js' */
 
 /**
  * @typedef {object} Thing
@@ -99,7 +100,42 @@ let range = null;
  * already show the fixed entities.
  */
 const isPlain = () => state.view === 'world';
-const shown = () => [...thingsInView().values()].filter(({ isVehicle }) => isVehicle || !isPlain());
+
+/**
+ * The marker that replaces a vehicle's own while the slider of its track is in use.
+ *
+ * @type {Thing & {numbers: Map<string, number>} | null}
+ */
+let past = null;
+
+const shown = () =>
+    [...thingsInView().values()]
+        .filter(({ id, isVehicle }) => id !== past?.id && (isVehicle || !isPlain()))
+        .concat(past ?? []);
+
+/**
+ * Shows a vehicle at a recorded fix instead of its latest position. With null, it shows the latest position again.
+ *
+ * @param {{id: string, fix: Fix, before?: Fix} | null} vehicle
+ */
+export function showPast(vehicle) {
+    past = null;
+    if (vehicle) {
+        const { id, fix, before = fix } = vehicle;
+        const [from, to] = [before, fix].map(({ position }) => ol.proj.fromLonLat(position));
+        const [east, north] = [to[0] - from[0], to[1] - from[1]];
+        const marker = { id, name: thingsInView().get(id)?.name, isVehicle: true, isSilent: false, count: 1 };
+        const motion = { from, to, changed: -Infinity, trail: [], heading: headingOf(east, north) };
+        past = { ...marker, ...motion, time: fix.time, numbers: numbersOf(fieldsOf(fix.message)) };
+    }
+    repaint();
+}
+
+/**
+ * @param {number} east
+ * @param {number} north
+ */
+const headingOf = (east, north) => (east || north ? Math.atan2(-north, east) : null);
 
 map.addLayer(
     new ol.layer.Layer({
@@ -158,7 +194,7 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
         thing.from = isJump ? to : between(before, progress(before));
         thing.changed = performance.now();
         thing.trail = isJump ? [] : [...before.trail.slice(1 - TRAIL), thing.from];
-        if (isVehicle && (east || north)) thing.heading = isJump ? null : Math.atan2(-north, east);
+        if (isVehicle && (east || north)) thing.heading = isJump ? null : headingOf(east, north);
     }
     all.delete(id);
     all.set(id, thing);
@@ -186,6 +222,7 @@ export function repaint() {
     all.forEach(
         (thing) => (thing.value = thing.count > 1 || !state.field ? undefined : numberOf(thing.id, state.field)),
     );
+    if (past) past.value = past.numbers.get(state.field);
     const values = all.flatMap(({ value }) => value ?? []);
     range = values.length && !isPlain() ? [Math.min(...values), Math.max(...values)] : null;
     $('legend').hidden = !range;
@@ -310,10 +347,11 @@ const groupRadius = (count) =>
 /** @param {Thing} thing */
 function labelOf({ id, name, time, value, isSilent }) {
     const title = name ?? id;
+    const when = id === past?.id ? CLOCK.format(time) : now() - time > OLD_MILLIS && age(time);
     return [
         title.length > 32 ? `${title.slice(0, 31)}…` : title,
         value != null && number(value),
-        isSilent ? `silent, ${Number.isNaN(time) ? 'never heard' : age(time)}` : now() - time > OLD_MILLIS && age(time),
+        isSilent ? `silent, ${Number.isNaN(time) ? 'never heard' : age(time)}` : when,
     ]
         .filter(Boolean)
         .join(' · ');

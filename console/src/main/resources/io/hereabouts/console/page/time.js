@@ -4,6 +4,9 @@
 
 export const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+export const DAY = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' });
+const MINUTE = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
+const DAY_OF_YEAR = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 const UNITS = Object.entries({ y: 31_557_600, d: 86_400, h: 3_600, min: 60, s: 1 });
 
 let skew = 0;
@@ -52,3 +55,45 @@ export function age(time) {
  * @param {Time} time
  */
 export const moment = (time) => `${clock(time)}, ${age(time)} ago`;
+
+/**
+ * Formats a time for a reader who knows the time range: `08:30:15` if the range is within the same day as the time, and
+ * otherwise `21 Mar 08:30`.
+ *
+ * @param {Time} time
+ * @param {{from: number, to: number}} range
+ */
+export function shortClock(time, { from, to }) {
+    const date = new Date(time);
+    const isSameDay = [from, to - 1].every((end) => new Date(end).toDateString() === date.toDateString());
+    return isSameDay ? CLOCK.format(date) : `${DAY_OF_YEAR.format(date)} ${MINUTE.format(date)}`;
+}
+
+/**
+ * Formats one of the ticks of a time axis. Midnight is shown as its date.
+ *
+ * @param {number} time
+ * @param {number[]} ticks
+ */
+export function tickLabel(time, ticks) {
+    if (ticks.some((tick) => tick % 60_000)) return CLOCK.format(time);
+    return (MINUTE.format(time) === '00:00' ? DAY_OF_YEAR : MINUTE).format(time);
+}
+
+/**
+ * Formats a duration in its two largest units, such as `45 s`, `12 min 5 s` or `2 h`.
+ *
+ * @param {number} seconds
+ */
+export function duration(seconds) {
+    const whole = Math.round(seconds);
+    const parts = UNITS.filter(([, length]) => whole >= length)
+        .slice(0, 2)
+        .map(([unit, length], index, [[, largest]]) => [Math.floor((index ? whole % largest : whole) / length), unit]);
+    return (
+        parts
+            .filter(([amount]) => amount)
+            .flat()
+            .join(' ') || '0 s'
+    );
+}

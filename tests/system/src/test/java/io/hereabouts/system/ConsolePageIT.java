@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.model.entity.Category;
@@ -22,10 +23,13 @@ import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.ParentProcess;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,9 +41,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
@@ -49,6 +56,7 @@ import org.openqa.selenium.Keys;
  * console/src/test/js}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsolePageIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
@@ -62,6 +70,8 @@ class ConsolePageIT {
 
     private final Started started = new Started();
     private Browser browser;
+    private TestKafka kafka;
+    private MeterRegistry metrics;
     private URI url;
     private String otherOrigin;
     private int port;
@@ -86,7 +96,7 @@ class ConsolePageIT {
                         .formatted(Passwords.cheapHash("secret")));
         OpsEndpoint otherServer = started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), EmbeddedStack.health()));
         otherOrigin = "http://127.0.0.1:" + otherServer.port();
-        TestKafka kafka = started.add(TestKafka.shared());
+        kafka = started.add(TestKafka.shared());
         StackSettings settings = Settings.load(
                 Optional.empty(),
                 ParentProcess.parseSettings(List.of(
@@ -112,6 +122,7 @@ class ConsolePageIT {
         stack.serve(endpoint);
         url = stack.startConsole(endpoint.metrics()).url();
         stack.startTracker(endpoint.metrics());
+        metrics = endpoint.metrics();
         port = stack.mqttPort();
         browser = started.add(new Browser());
     }
@@ -284,7 +295,7 @@ class ConsolePageIT {
 
         fix("van/1", "POINT (0.02 0.01)", "2026-05-04T12:01:00Z", "{\"speed\": 3}");
         fix("van/1", "POINT (0 0)", "2026-05-04T08:00:00Z", "{\"speed\": 99}");
-        browser.sees("#inspector .chart[aria-label$='57, 3.']");
+        browser.sees("#inspector .reading dd", "3");
         assertThat(browser.text("#inspector .reading")).doesNotContain("57", "99");
         browser.press("#inspector", "Follow");
         browser.hasUrlWith("_0.02_0.01");
@@ -463,6 +474,76 @@ class ConsolePageIT {
         browser.sees("#live-error", "not authorized");
         browser.sees(0.02, -0.005, BACKGROUND);
         assertThat(browser.errors()).singleElement().asString().contains("api/live", "403");
+    }
+
+    /** Runs last, because another test expects that no rules were ever stored. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void shouldOfferToRecordAReplayedDayAndThenShowItsTrackAndVisits(@TempDir Path directory) throws Exception {
+        new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"))
+                .expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
+        await().atMost(TIMEOUT).until(() -> metrics.find("hereabouts.tracker.geofences").gauges().stream()
+                .anyMatch(gauge -> gauge.value() > 0));
+        replayADay(directory);
+
+        openAs("admin", "Now");
+        browser.press("#now-list", "truck/9");
+        browser.sees("#inspector .event", "exit", "21 Mar 2017", "08:25:00");
+        browser.sees("#inspector .history", "Not recorded");
+        browser.press("#inspector", "Record trips/#");
+        browser.press("dialog.sheet", "Save");
+        browser.sees("#inspector .track", "08:00:00", "17:00:00");
+        browser.sees("#inspector .chart[aria-label$='40, 0, 5, 30, 20.']");
+        browser.sees("#inspector .visits", "zone/1", "08:05:00", "08:25:00", "20 min");
+
+        browser.follow(url + "#entity=truck/9&map=14_0_0");
+        browser.sees(0.012, 0.008, Browser.VEHICLE);
+        browser.find("#inspector .track input").sendKeys(Keys.HOME, Keys.ARROW_RIGHT);
+        browser.sees("#inspector .readout", "08:05:00", "speed 0");
+        // The marker has left the end of the track.
+        browser.sees(0.0203, -0.02, BACKGROUND);
+        browser.press("#inspector .range", "‹");
+        browser.sees("#inspector .history", "was not recorded");
+        browser.press("#inspector .range", "›");
+        browser.press("#inspector .visits", "zone/1");
+        browser.sees("#inspector .visits", "truck/9", "20 min");
+
+        browser.press("#inspector .visits", "truck/9");
+        browser.press("#inspector", "Forget");
+        browser.press("dialog.question", "Also erase");
+        browser.press("dialog.question", "Forget");
+        browser.sees("#inspector:empty");
+        browser.back();
+        browser.sees("#inspector .visits", "No visits");
+    }
+
+    /** Replays a truck that stays in the zone for 20 minutes. The times are local, as those in the browser are. */
+    private void replayADay(Path directory) throws IOException {
+        Path day = Files.writeString(
+                directory.resolve("day.csv"),
+                """
+                id,time,lon,lat,speed
+                9,2017-03-21T08:00:00,0.02,0.008,40
+                9,2017-03-21T08:05:00,0.005,0.008,0
+                9,2017-03-21T08:15:00,0.005,0,5
+                9,2017-03-21T08:25:00,0.005,-0.02,30
+                9,2017-03-21T17:00:00,0.02,-0.02,20
+                """);
+        Path mapping = Files.writeString(
+                directory.resolve("day.json"),
+                """
+                {"entity": "truck/{id}", "topic": "trips/{id}", "location": {"lon": "lon", "lat": "lat"},
+                 "time": {"columns": ["time"], "format": "iso", "zone": "%s"}, "payload": {"columns": ["speed"]}}
+                """
+                        .formatted(ZoneId.systemDefault()));
+        int exitCode = Hereabouts.commandLine()
+                .execute(
+                        "replay",
+                        day.toString(),
+                        "--mapping=" + mapping,
+                        "--kafka=" + kafka.bootstrapServers(),
+                        "--set=topics.prefix=" + kafka.prefix());
+        assertThat(exitCode).isZero();
     }
 
     /** Loads the page afresh. It logs in only if the previous test had another user, because that loads it twice. */

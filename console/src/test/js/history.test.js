@@ -1,0 +1,180 @@
+import './window.js';
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+
+// The page creates its date formats while it loads, so the time zone is set first.
+process.env.TZ = 'Europe/Berlin';
+const { session } = await import('#page/api.js');
+const { h } = await import('#page/dom.js');
+const { eventRow } = await import('#page/events.js');
+const { fetchTrack, indexAt, linesOf } = await import('#page/fixes.js');
+const { formatRange, parseRange, rangeAround, rangePicker, shifted } = await import('#page/range.js');
+const { filterFor, recordingNotices } = await import('#page/recording.js');
+const { book } = await import('#page/rulebook.js');
+const { columnsOf, measuresOf, narrowed, totalOf } = await import('#page/series.js');
+const { state } = await import('#page/state.js');
+const { duration, shortClock, tickLabel } = await import('#page/time.js');
+const { loadVisits } = await import('#page/visits.js');
+
+const iso = (clock) => `2017-03-21T${clock}+01:00`;
+const at = (clock) => Date.parse(iso(clock));
+const DAY = rangeAround(at('12:00'));
+const CURRENT = { until: iso('12:00'), lagSeconds: 1, rules: ['fleet'], notRecorded: [] };
+
+describe('range.js', () => {
+    it('should follow the calendar across the changes to and from summer time', () => {
+        const around = (time, unit) => formatRange(rangeAround(Date.parse(time), unit));
+        assert.equal(around('2024-03-31T12:00Z', 'Day'), '2024-03-30T23:00Z/2024-03-31T22:00Z');
+        assert.equal(around('2024-03-31T12:00Z', 'Week'), '2024-03-24T23:00Z/2024-03-31T22:00Z');
+        assert.equal(around('2024-03-31T12:00Z', 'Month'), '2024-02-29T23:00Z/2024-03-31T22:00Z');
+        assert.equal(around('2024-10-27T01:30Z', 'Hour'), '2024-10-27T01:00Z/2024-10-27T02:00Z');
+    });
+
+    it('should shift a day by the calendar, and a custom range by its length', () => {
+        const shift = (text, direction) => formatRange(shifted(parseRange(text), direction));
+        assert.equal(shift('2024-03-30T23:00Z/2024-03-31T22:00Z', 1), '2024-03-31T22:00Z/2024-04-01T22:00Z');
+        assert.equal(shift('2024-03-01T08:00Z/2024-03-01T08:20Z', -1), '2024-03-01T07:40Z/2024-03-01T08:00Z');
+    });
+
+    it('should ignore an invalid range in a link', () => {
+        for (const text of ['', 'a/b', '2024-03-01', '2024-03-02/2024-03-01', '0020-03-01/2024-03-01'])
+            assert.equal(parseRange(text), null);
+    });
+
+    it('should shorten the range around the time that the user looks at, and keep the hour on another day', () => {
+        const { element, show } = rangePicker(() => at('08:30'));
+        const choose = (selector, value) => Object.assign(element.querySelector(selector), { value }).onchange();
+        show(DAY);
+        choose('select', 'Hour');
+        assert.equal(state.range, '2017-03-21T07:00Z/2017-03-21T08:00Z');
+        choose('[type=date]', '2017-07-01');
+        assert.equal(state.range, '2017-07-01T06:00Z/2017-07-01T07:00Z');
+    });
+});
+
+describe('series.js', () => {
+    const json = (topic, payload) => ({ topic, encoding: 'json', payload });
+    const step = (clock, mean = 1, count = 1) => ({ time: iso(clock), count, mean, min: mean - 1, max: mean + 1 });
+
+    it('should offer only numbers, with ids and coordinates last', () => {
+        const payload = { vehicle_id: 7, lat: 52, humid: '3.5', engine: { rpm: 900 }, speed: 4, door: 'open' };
+        assert.deepEqual(
+            [...measuresOf([json('a', payload)], true).keys()],
+            ['speed', 'humid', 'engine.rpm', 'vehicle_id', 'lat'],
+        );
+    });
+
+    it('should not mix the bare numbers of different topic names', () => {
+        assert.deepEqual(
+            [...measuresOf([json('volts', 12), json('amps', 3)], true).values()],
+            [
+                { field: '.', topic: 'amps' },
+                { field: '.', topic: 'volts' },
+            ],
+        );
+    });
+
+    it('should ask for finer steps only if the values fill a small part of the range', () => {
+        const part = (...clocks) => narrowed(DAY, { step: 300, series: clocks.map((clock) => step(clock)) });
+        assert.deepEqual(part('08:00', '08:10'), { from: at('08:00'), to: at('08:15') });
+        assert.deepEqual([part(), part('01:00', '22:00')], [null, null]);
+    });
+
+    it('should interrupt the line where values are missing', () => {
+        const series = ['08:00', '08:05', '08:10', '12:00'].map((clock, index) => step(clock, index));
+        assert.deepEqual(columnsOf(series).at(-1), [0, 1, 2, null, 3]);
+    });
+
+    it('should weight the total mean by the number of values', () => {
+        assert.deepEqual(totalOf([step('08:00', 10, 3), step('08:05', 50)]), { mean: 20, min: 9, max: 51 });
+    });
+});
+
+describe('fixes.js', () => {
+    const fixes = ['08:00', '08:01', '12:00'].map((clock, position) => ({ time: at(clock), position }));
+
+    it('should keep a vehicle at its last fix, and not invent a way through a gap', () => {
+        assert.deepEqual(
+            ['07:00', '08:01', '11:59', '13:00'].map((clock) => indexAt(fixes, at(clock))),
+            [0, 1, 1, 2],
+        );
+        assert.deepEqual(linesOf(fixes), { lines: [[0, 1], [2]], gaps: [[1, 2]] });
+    });
+
+    it('should stop reading an endless track, and say so', async (test) => {
+        const features = [{ geometry: { coordinates: [0, 0] }, properties: { time: iso('08:00') } }];
+        test.mock.method(globalThis, 'fetch', async () => Response.json({ features, next: 'more' }));
+        const track = await fetchTrack('van/1', DAY);
+        assert.deepEqual([track.fixes.length, track.isCut], [10, true]);
+    });
+});
+
+describe('recording.js', () => {
+    const notice = (recording, hasData = false) =>
+        recordingNotices({ recording: { ...CURRENT, ...recording }, hasData, topics: ['fleet/7'] }, DAY).textContent;
+    const gap = (from, to) => ({ notRecorded: [{ from: iso(from), to: iso(to) }] });
+
+    it('should suggest a topic filter that covers all topic names', () => {
+        const topics = [['fleet/7/gps', 'fleet/7/fuel'], ['/hfp/v2'], ['gps'], ['a/1', 'b/1'], []];
+        assert.deepEqual(topics.map(filterFor), ['fleet/#', '/hfp/#', 'gps/#', '#', '#']);
+    });
+
+    it('should offer the rule only to a user who can store it', () => {
+        session.permissions = { administer: false };
+        assert.match(notice({ rules: [] }), /^Not recorded.*Ask an administrator.*fleet\/#/);
+        session.permissions = { administer: true };
+        assert.match(notice({ rules: [] }), /Record fleet\/#$/);
+        book.status = { file: 'rules.yaml' };
+        assert.match(notice({ rules: [] }), /to the file rules.yaml/);
+    });
+
+    it('should say why an answer is empty or incomplete', () => {
+        assert.match(notice({ until: null, lagSeconds: null }), /^Not complete yet/);
+        assert.match(notice({ lagSeconds: 600 }, true), /^Not complete yet.*12:00:00/);
+        assert.match(notice(gap('00:00', '24:00')), /was not recorded/);
+        assert.match(notice(gap('00:00', '24:00'), true), /^Only replayed/);
+        assert.match(notice(gap('00:00', '09:00'), true), /not recorded before 09:00:00/);
+        assert.match(notice(gap('08:00', '09:00')), /not recorded from 08:00:00 to 09:00:00/);
+        assert.equal(notice({}, true), '');
+    });
+});
+
+describe('the times of the history', () => {
+    it('should give a duration in its two largest units', () => {
+        assert.deepEqual([0.2, 59.6, 725, 7_230, 93_600].map(duration), [
+            '0 s',
+            '1 min',
+            '12 min 5 s',
+            '2 h',
+            '1 d 2 h',
+        ]);
+    });
+
+    it('should add the date only where the range leaves it open', () => {
+        assert.equal(shortClock(at('08:30'), DAY), '08:30:00');
+        assert.equal(shortClock(at('08:30'), shifted(DAY, 1)), '21 Mar 08:30');
+        const ticks = [at('00:00'), at('06:00')];
+        assert.deepEqual(
+            ticks.map((tick) => tickLabel(tick, ticks)),
+            ['21 Mar', '06:00'],
+        );
+    });
+
+    it('should show a replayed event with its date and its clock time', () => {
+        const row = eventRow({ event: 'enter', entity: 'van/1', time: iso('08:30'), replayed: true });
+        assert.match(row.textContent, /21 Mar 2017 · replayed08:30:00$/);
+    });
+
+    it('should list finished and open visits', async (test) => {
+        const visits = [
+            { geofence: 'site/1', geofenceName: 'Bakery', entered: iso('08:00'), left: iso('08:20'), seconds: 1200 },
+            { geofence: 'site/2', geofenceName: null, entered: iso('09:00'), left: null, seconds: null },
+        ];
+        test.mock.method(globalThis, 'fetch', async () => Response.json({ visits, next: null, recording: CURRENT }));
+        const { content } = await loadVisits('entity', 'van/1', DAY, {});
+        assert.deepEqual(
+            [...h('div', content).querySelectorAll('td')].map((cell) => cell.textContent),
+            ['Bakery', '08:00:00', '08:20:00', '20 min', 'site/2', '09:00:00', '–', 'inside'],
+        );
+    });
+});
