@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             GeofencesBenchmark.class,
             TrackerBenchmark.class,
             DevicesBenchmark.class,
+            RecordingBenchmark.class,
             ConnectionsBenchmark.class,
             BerlinBenchmark.class
         },

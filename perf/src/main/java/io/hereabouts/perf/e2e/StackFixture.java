@@ -60,9 +60,9 @@ final class StackFixture implements AutoCloseable {
             return;
         }
         progress.line("starting a stack");
+        settings.put("data", directory.path().resolve("stack").toString());
         Map<String, String> own = new HashMap<>(settings);
         own.putAll(Map.of(
-                "data", directory.path().resolve("stack").toString(),
                 "kafka.port", "0",
                 "mqtt.port", "0"));
         ChildProcess child = keep(Processes.stack(own));

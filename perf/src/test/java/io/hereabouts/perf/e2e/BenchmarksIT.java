@@ -93,6 +93,24 @@ class BenchmarksIT {
     }
 
     @Test
+    void shouldRecordEveryDeliveredMessage() throws Exception {
+        Result result = Benchmarks.run("e2e history --vehicles 4" + TINY_LOAD);
+
+        assertThat(result.invariants()).anyMatch(each -> each.of().equals("rows") && each.actual() > 0);
+        assertThat(result.figures()).extracting(Measurement::of).contains("deliveries, recorded ÷ not recorded");
+    }
+
+    @Test
+    void shouldRecordAndQueryInBothDatabases() throws Exception {
+        Result result = Benchmarks.run("history --vehicles 100 --rounds 1");
+
+        assertThat(result.invariants()).contains(new Invariant("incomplete tracks", 0, 0));
+        assertThat(result.figures())
+                .extracting(Measurement::of)
+                .contains("rows/s, recorder ÷ COPY", "track, SQLite, large ÷ small");
+    }
+
+    @Test
     void shouldCompleteEveryCaseWithManyDevices() throws Exception {
         Result result = Benchmarks.run(
                 "e2e connections --devices 30 --publishers 8 --overload-seconds 1 --sessions 100" + TINY_LOAD,
