@@ -25,7 +25,7 @@
   <!-- The connection pool would warn about every broken connection. Hereabouts itself logs a database outage once. -->
   <logger name="com.zaxxer.hikari" level="ERROR"/>
   <!-- Flyway would log each notice of PostgreSQL as a warning, such as that the extension postgis already exists. -->
-  <logger name="org.flywaydb.core.internal.sqlscript.DefaultSqlScriptExecutor" level="ERROR"/>
+  <logger name="org.flywaydb" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>
