@@ -7,6 +7,7 @@ import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
@@ -219,7 +220,11 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private void passToRecorder(Record<byte[], byte[]> record, Publication request) {
         Publication copy =
                 Publication.newBuilder(request).setEventTime(record.timestamp()).build();
-        forward(TrackerTopology.EVENTS, new String(record.key(), StandardCharsets.UTF_8), Framing.encode(copy));
+        forward(
+                TrackerTopology.EVENTS,
+                new String(record.key(), StandardCharsets.UTF_8),
+                Framing.encode(copy),
+                new TaskHeader(context().taskId().partition(), partitions).toHeaders());
     }
 
     private Outcome update(Record<byte[], byte[]> record, Report report) {

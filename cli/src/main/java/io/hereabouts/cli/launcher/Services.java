@@ -95,11 +95,12 @@ final class Services {
     Tracker tracker(WorldSource world, MeterRegistry metrics)
             throws IOException, InterruptedException, TimeoutException {
         started.add(DataDirectoryLock.acquire(wiring.tracker().stateDirectory()));
-        Tracker tracker = started.add(Tracker.launch(wiring.tracker(), world.world(), metrics));
-        health.watch("tracker", tracker);
+        // The recorder is closed after the tracker, because a frozen database can delay that for long.
         if (history().isShared()) {
             recorder(metrics);
         }
+        Tracker tracker = started.add(Tracker.launch(wiring.tracker(), world.world(), metrics));
+        health.watch("tracker", tracker);
         return tracker;
     }
 

@@ -204,11 +204,7 @@ final class BatchWriter {
         } else if (run.get(0) instanceof Change.Event) {
             EventTables.insert(sql, Lists.transform(run, change -> (Change.Event) change));
         } else {
-            // Erasing months of a whole fleet can take longer than any sensible timeout.
-            sql.connection().setNetworkTimeout(Runnable::run, 0);
-            List<Change.Erasure> erasures = Lists.transform(run, change -> (Change.Erasure) change);
-            MessageTables.erase(sql, erasures);
-            EventTables.erase(sql, erasures);
+            Erasures.apply(sql, Lists.transform(run, change -> (Change.Erasure) change));
         }
     }
 }

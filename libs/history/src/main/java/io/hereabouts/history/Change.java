@@ -1,6 +1,7 @@
 package io.hereabouts.history;
 
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.kafka.TaskHeader;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +14,7 @@ sealed interface Change {
      * A publication to store.
      *
      * @param hash distinguishes the publications of an entity that have the same time
+     * @param existsSince a time before which no duplicate of the publication can have arrived
      * @param json the payload if it is JSON
      * @param rawPayload any other payload
      */
@@ -24,6 +26,7 @@ sealed interface Change {
             long hash,
             long offset,
             Instant arrived,
+            Instant existsSince,
             @Nullable Location location,
             String topic,
             @Nullable String json,
@@ -67,9 +70,17 @@ sealed interface Change {
             implements Change {}
 
     /**
-     * A request to delete the history of the entities with the ids from {@code first} to {@code last}.
+     * A request to delete the history of one entity, or of all entities whose id begins with {@code id}.
      *
      * @param requested the time of the request; messages that have arrived later are kept
+     * @param task the task that has passed the request on to {@code events}; null for the request itself
      */
-    record Erasure(String first, String last, Instant requested, Instant arrived) implements Change {}
+    record Erasure(String id, boolean isPrefix, Instant requested, Instant arrived, @Nullable TaskHeader task)
+            implements Change {
+
+        /** Returns the upper bound of the erased ids, in the order of their bytes. */
+        String lastId() {
+            return isPrefix ? id + Character.toString(Character.MAX_CODE_POINT) : id;
+        }
+    }
 }

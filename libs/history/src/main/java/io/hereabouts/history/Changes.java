@@ -15,6 +15,7 @@ import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
@@ -115,6 +116,9 @@ final class Changes {
                 identity.hash().asLong(),
                 record.offset(),
                 arrived,
+                isReplayed || publication.getEdge().isEmpty()
+                        ? Instant.MIN
+                        : Instant.ofEpochMilli(publication.getEventTime() - FixOrder.MAX_AHEAD),
                 // The location of a will can be as old as its connection, so it is not part of the track.
                 WillHeader.isIn(record.headers()) ? null : locationOf(publication),
                 publication.getTopic(),
@@ -162,12 +166,12 @@ final class Changes {
             throws UndecodableException {
         Publication request = Framing.decode(record.value(), Publication.class);
         boolean isPrefix = Keys.isForgetPrefix(record.key());
-        String first = isPrefix ? new String(payloadOf(request), UTF_8) : entityOf(record);
         return new Change.Erasure(
-                first,
-                isPrefix ? first + Character.toString(Character.MAX_CODE_POINT) : first,
+                isPrefix ? new String(payloadOf(request), UTF_8) : entityOf(record),
+                isPrefix,
                 Instant.ofEpochMilli(isFromTracker ? request.getEventTime() : record.timestamp()),
-                Instant.ofEpochMilli(record.timestamp()));
+                Instant.ofEpochMilli(record.timestamp()),
+                isFromTracker ? TaskHeader.of(record.headers()) : null);
     }
 
     private static String entityOf(ConsumerRecord<byte[], byte[]> record) {

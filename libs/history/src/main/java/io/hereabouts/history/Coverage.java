@@ -1,5 +1,7 @@
 package io.hereabouts.history;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -9,7 +11,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,72 +27,91 @@ public record Coverage(@Nullable Instant until, List<String> rules, List<TimeRan
     /** A replayed day rarely has messages from midnight to midnight, but its quiet hours are no gap in the history. */
     private static final Duration REPLAY_MARGIN = Duration.ofDays(1);
 
-    /** The period in which all partitions of one Kafka topic were read for one topic filter. */
-    private record Read(Instant began, Instant watermark, boolean hasAllPartitions) {}
+    /** The period in which one Kafka topic was read, with the watermarks of its slowest and its fastest partition. */
+    private record Read(Instant began, Instant slowest, Instant fastest, boolean hasAllPartitions) {}
 
     /**
-     * Computes the coverage of some recordings.
+     * The progress of one topic filter.
+     *
+     * @param reads one item for each generation of the Kafka topic, the oldest first
+     */
+    private record Progress(Recording recording, List<Read> reads, List<Range<Instant>> gaps) {
+
+        static Progress load(Sql sql, Recording recording) throws SQLException {
+            String filter = recording.filter().value();
+            Select reads = new Select(
+                            "min(began), min(watermark), max(watermark), count(*) >= max(partitions)", "checkpoints")
+                    .where("topic_filter = ?", filter)
+                    .then("GROUP BY topic_id ORDER BY 1");
+            Select gaps = new Select("began, ended", "gaps").where("topic_filter = ?", filter);
+            return new Progress(
+                    recording,
+                    sql.list(
+                            reads,
+                            row -> new Read(sql.time(row, 1), sql.time(row, 2), sql.time(row, 3), row.getBoolean(4))),
+                    sql.list(gaps, row -> between(sql.time(row, 1), sql.time(row, 2))));
+        }
+
+        /** Returns {@link Instant#MIN} if some partitions have never been read. */
+        Instant watermark() {
+            return reads.stream()
+                    .filter(Read::hasAllPartitions)
+                    .map(Read::slowest)
+                    .max(Comparator.naturalOrder())
+                    .orElse(Instant.MIN);
+        }
+
+        /** Returns the times of arrival that are recorded, or will be when the recorder has caught up. */
+        RangeSet<Instant> covered(Instant now) {
+            RangeSet<Instant> covered = TreeRangeSet.create();
+            reads.forEach(read -> covered.add(between(read.began, read.fastest)));
+            if (recording.rule() != null) {
+                covered.add(Range.atLeast(reads.isEmpty() ? now : reads.get(reads.size() - 1).began));
+            }
+            covered.remove(Range.lessThan(recording.expiredBefore()));
+            covered.removeAll(gaps);
+            return covered;
+        }
+    }
+
+    /**
+     * Loads the coverage of some recordings.
      *
      * @param replays the event times of replays, which count as recorded whenever the replays ran
      */
-    static Coverage of(Sql sql, List<Recording> recordings, List<TimeRange> replays, TimeRange range, Instant now)
+    static Coverage load(Sql sql, List<Recording> recordings, List<TimeRange> replays, TimeRange range, Instant now)
             throws SQLException {
-        RangeSet<Instant> missing = TreeRangeSet.create(List.of(between(range.from(), range.to())));
-        List<String> rules = new ArrayList<>();
-        List<Optional<Instant>> watermarks = new ArrayList<>();
+        List<Progress> all = new ArrayList<>();
         for (Recording recording : recordings) {
-            List<Read> reads = reads(sql, recording);
-            Optional<Instant> watermark = reads.stream()
-                    .filter(Read::hasAllPartitions)
-                    .map(Read::watermark)
-                    .max(Comparator.naturalOrder());
-            Instant began = reads.stream()
-                    .map(Read::began)
-                    .min(Comparator.naturalOrder())
-                    .orElse(now);
-            Instant ended = recording.rule() == null ? watermark.orElse(began) : range.to();
-            RangeSet<Instant> covered = TreeRangeSet.create(List.of(between(began, ended)));
-            covered.remove(Range.lessThan(recording.keptSince(now)));
-            covered.removeAll(gaps(sql, recording));
-            missing.removeAll(covered);
-            if (recording.rule() != null) {
-                watermarks.add(watermark);
-                if (!recording.isEvents()) {
-                    rules.add(recording.rule());
-                }
-            }
+            all.add(Progress.load(sql, recording));
         }
-        for (TimeRange replay : replays) {
-            missing.remove(
-                    between(replay.from().minus(REPLAY_MARGIN), replay.to().plus(REPLAY_MARGIN)));
-        }
-        Instant until = watermarks.contains(Optional.<Instant>empty())
-                ? null
-                : watermarks.stream()
-                        .flatMap(Optional::stream)
-                        .min(Comparator.naturalOrder())
-                        .orElse(null);
+        List<Progress> current =
+                all.stream().filter(each -> each.recording.rule() != null).toList();
         return new Coverage(
-                until,
-                rules,
-                missing.asRanges().stream()
-                        .map(gap -> new TimeRange(gap.lowerEndpoint(), gap.upperEndpoint()))
-                        .toList());
+                current.stream()
+                        .map(Progress::watermark)
+                        .min(Comparator.naturalOrder())
+                        .filter(Instant.MIN::isBefore)
+                        .orElse(null),
+                current.stream()
+                        .filter(each -> !each.recording.isEvents())
+                        .map(each -> requireNonNull(each.recording.rule()))
+                        .toList(),
+                missing(all, replays, range, now));
     }
 
-    private static List<Read> reads(Sql sql, Recording recording) throws SQLException {
-        return sql.list(
-                new Select("min(began), min(watermark), count(*) >= max(partitions)", "checkpoints")
-                        .where("topic_filter = ?", recording.filter().value())
-                        .then("GROUP BY topic_id"),
-                row -> new Read(sql.time(row, 1), sql.time(row, 2), row.getBoolean(3)));
-    }
-
-    private static List<Range<Instant>> gaps(Sql sql, Recording recording) throws SQLException {
-        return sql.list(
-                new Select("began, ended", "gaps")
-                        .where("topic_filter = ?", recording.filter().value()),
-                row -> between(sql.time(row, 1), sql.time(row, 2)));
+    private static List<TimeRange> missing(List<Progress> all, List<TimeRange> replays, TimeRange range, Instant now) {
+        RangeSet<Instant> covered = TreeRangeSet.create();
+        replays.forEach(replay -> covered.add(
+                between(replay.from().minus(REPLAY_MARGIN), replay.to().plus(REPLAY_MARGIN))));
+        // Any client can mark a message as replayed, so a replay must not hide a known loss.
+        all.forEach(each -> covered.removeAll(each.gaps));
+        all.forEach(each -> covered.addAll(each.covered(now)));
+        RangeSet<Instant> missing = TreeRangeSet.create(List.of(between(range.from(), range.to())));
+        missing.removeAll(covered);
+        return missing.asRanges().stream()
+                .map(gap -> new TimeRange(gap.lowerEndpoint(), gap.upperEndpoint()))
+                .toList();
     }
 
     private static Range<Instant> between(Instant from, Instant to) {

@@ -7,7 +7,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +25,13 @@ sealed interface Dialect permits PostgisDialect, SqliteDialect {
 
     HikariConfig writers();
 
-    /** Begins a transaction that only reads, and that should be interrupted when the condition becomes true. */
-    void beginRead(Sql sql, BooleanSupplier isOverdue) throws SQLException;
+    /** Begins a transaction that only reads, and that should be interrupted when it is overdue. */
+    void beginRead(Sql sql) throws SQLException;
 
     void beginWrite(Sql sql) throws SQLException;
+
+    /** Raises the timeouts of the current transaction, so that it can erase months of a whole fleet. */
+    default void allowLongStatements(Sql sql) throws SQLException {}
 
     void commit(Sql sql) throws SQLException;
 

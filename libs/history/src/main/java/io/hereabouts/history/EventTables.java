@@ -1,6 +1,5 @@
 package io.hereabouts.history;
 
-import io.hereabouts.history.Change.Erasure;
 import io.hereabouts.history.Change.Event;
 import io.hereabouts.model.geofence.Location;
 import java.sql.SQLException;
@@ -78,15 +77,6 @@ final class EventTables {
                 change.arrived());
     }
 
-    static void erase(Sql sql, List<Erasure> erasures) throws SQLException {
-        for (String table : List.of("events", "visits")) {
-            sql.batch(
-                    "DELETE FROM " + table + " WHERE entity BETWEEN ? AND ? AND arrived <= ?",
-                    erasures,
-                    erasure -> List.of(erasure.first(), erasure.last(), erasure.arrived()));
-        }
-    }
-
     /**
      * Deletes some of the events and visits that have expired, except the live visits that have not ended.
      * Returns false if there was nothing to delete.
@@ -97,6 +87,7 @@ final class EventTables {
                 .findAny()
                 .map(events -> events.keptSince(now))
                 .orElse(Instant.EPOCH);
+        sql.update("DELETE FROM erasures WHERE requested < ?", before);
         return delete(sql, "events", "arrived < ?", before)
                 || delete(sql, "visits", "arrived < ? AND (exited IS NOT NULL OR replayed)", before);
     }

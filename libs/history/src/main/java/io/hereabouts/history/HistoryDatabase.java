@@ -1,5 +1,6 @@
 package io.hereabouts.history;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.hereabouts.history.HistoryException.Reason;
@@ -12,6 +13,8 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.flywaydb.core.api.FlywayException;
 
@@ -26,6 +29,7 @@ public final class HistoryDatabase implements AutoCloseable {
     public static final int QUERY_CONNECTIONS = 6;
 
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration MIGRATION_WAIT = Duration.ofSeconds(20);
 
     interface Query<T> {
         T run(Sql sql) throws SQLException;
@@ -39,7 +43,8 @@ public final class HistoryDatabase implements AutoCloseable {
     private final Duration queryTimeout;
     private final HikariDataSource readers;
     private final HikariDataSource writers;
-    private boolean isMigrated;
+    private final Lock migration = new ReentrantLock();
+    private volatile boolean isMigrated;
 
     HistoryDatabase(Dialect dialect, Duration queryTimeout) {
         this.dialect = dialect;
@@ -76,10 +81,15 @@ public final class HistoryDatabase implements AutoCloseable {
     <T> T read(Query<T> query) throws HistoryException {
         migrate();
         long deadline = System.nanoTime() + queryTimeout.toNanos();
-        return transaction(readers, () -> System.nanoTime() - deadline > 0, sql -> {
-            dialect.beginRead(sql, sql.isOverdue());
-            return query.run(sql);
-        });
+        try {
+            return transaction(readers, () -> System.nanoTime() - deadline > 0, sql -> {
+                dialect.beginRead(sql);
+                return query.run(sql);
+            });
+        } catch (HistoryException e) {
+            String advice = "the query takes more than " + queryTimeout.toSeconds() + " s; choose a shorter time range";
+            throw e.reason() == Reason.TIMED_OUT ? new HistoryException(e.reason(), advice, e) : e;
+        }
     }
 
     void write(Update update) throws HistoryException {
@@ -121,7 +131,13 @@ public final class HistoryDatabase implements AutoCloseable {
         }
     }
 
-    private synchronized void migrate() throws HistoryException {
+    private void migrate() throws HistoryException {
+        if (isMigrated) {
+            return;
+        }
+        if (!Uninterruptibles.tryLockUninterruptibly(migration, MIGRATION_WAIT)) {
+            throw new HistoryException(Reason.UNAVAILABLE, "the tables in " + dialect + " are not ready yet", null);
+        }
         try {
             if (!isMigrated) {
                 dialect.migrate();
@@ -129,6 +145,8 @@ public final class HistoryDatabase implements AutoCloseable {
             }
         } catch (FlywayException | IOException e) {
             throw failure(Reason.UNAVAILABLE, e);
+        } finally {
+            migration.unlock();
         }
     }
 
@@ -141,9 +159,7 @@ public final class HistoryDatabase implements AutoCloseable {
 
     private HistoryException failure(Reason reason, Exception cause) {
         Throwable root = Causes.rootOf(cause);
-        String message = reason == Reason.TIMED_OUT
-                ? "the query takes more than " + queryTimeout.toSeconds() + " s; choose a shorter time range"
-                : dialect + " has failed: " + (root instanceof SQLException ? root.getMessage() : root);
+        String message = dialect + " has failed: " + (root instanceof SQLException ? root.getMessage() : root);
         return new HistoryException(reason, message, cause);
     }
 

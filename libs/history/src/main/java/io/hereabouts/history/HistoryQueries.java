@@ -12,12 +12,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.NavigableMap;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -208,6 +211,21 @@ public final class HistoryQueries {
 
     /** Returns events, the newest first. */
     public Page<ListedEvent> events(EventSelection events, @Nullable Cursor after, int limit) throws HistoryException {
+        // A single query for "entity OR geofence" could not read an index in the order of the times.
+        List<String> roles = events.entity() == null ? List.of("entity") : List.of("entity", "geofence");
+        return database.read(sql -> {
+            SortedSet<ListedEvent> found =
+                    new TreeSet<>(Comparator.comparing(ListedEvent::cursor).reversed());
+            for (String role : roles) {
+                Select query = select(events, after).whereGiven(role + " = ?", events.entity());
+                found.addAll(sql.list(
+                        query.then("ORDER BY time DESC, id DESC LIMIT " + (limit + 1)), row -> event(sql, row)));
+            }
+            return Page.first(limit, List.copyOf(found));
+        });
+    }
+
+    private static Select select(EventSelection events, @Nullable Cursor after) {
         Select query = new Select(
                 "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt",
                 "events");
@@ -217,18 +235,13 @@ public final class HistoryQueries {
         if (!events.range().equals(TimeRange.ALL)) {
             query.during(events.range());
         }
-        if (events.entity() != null) {
-            query.where(
-                    "entity = ? OR geofence = ?",
-                    events.entity().value(),
-                    events.entity().value());
-        }
+
         if (events.arrivedSince() != null) {
             // Without the upper bound, SQLite would prefer to read all events in the order of their times.
             query.where("arrived >= ? AND arrived < ?", events.arrivedSince(), TimeRange.ALL.to());
         }
-        query.whereGiven("rule = ?", events.rule()).then("ORDER BY time DESC, id DESC LIMIT " + (limit + 1));
-        return Page.first(limit, database.read(sql -> sql.list(query, row -> event(sql, row))));
+        // The concatenation keeps SQLite from choosing the index of the rules over that of an entity.
+        return query.whereGiven(events.entity() == null ? "rule = ?" : "rule || '' = ?", events.rule());
     }
 
     private static ListedEvent event(Sql sql, ResultSet row) throws SQLException {
@@ -262,21 +275,30 @@ public final class HistoryQueries {
                     .toList();
             List<TimeRange> replays = new ArrayList<>();
             for (Segment segment : Segment.during(sql, range)) {
-                if (segment.replayed() && entity == null) {
-                    replays.add(new TimeRange(segment.first(), segment.last()));
-                } else if (segment.replayed()) {
+                if (!segment.replayed()
+                        || recordings.stream()
+                                .noneMatch(each -> segment.filters().contains(each.filter()))) {
+                    continue;
+                }
+                if (entity == null) {
+                    Select any = new Select("1", segment.table())
+                            .during(range)
+                            .where(sql.dialect().anyEntity(segment.table()));
+                    replays.addAll(
+                            sql.list(any.then("LIMIT 1"), row -> new TimeRange(segment.first(), segment.last())));
+                } else {
                     replays.addAll(span(sql, () -> new Select("time", segment.table())
                             .whereGiven("entity = ?", entity)
                             .during(range)));
                 }
             }
-            return Coverage.of(sql, recordings, replays, range, now);
+            return Coverage.load(sql, recordings, replays, range, now);
         });
     }
 
     /** Returns how completely events and visits are recorded; see {@link #messageCoverage}. */
     public Coverage eventCoverage(TimeRange range, Instant now) throws HistoryException {
-        return database.read(sql -> Coverage.of(
+        return database.read(sql -> Coverage.load(
                 sql,
                 Recording.all(sql).stream().filter(Recording::isEvents).toList(),
                 span(sql, () -> new Select("time", "events").where("replayed").during(range)),

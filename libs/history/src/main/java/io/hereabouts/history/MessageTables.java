@@ -1,7 +1,6 @@
 package io.hereabouts.history;
 
 import com.google.common.collect.Lists;
-import io.hereabouts.history.Change.Erasure;
 import io.hereabouts.history.Change.Message;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -21,7 +20,7 @@ final class MessageTables {
     static void insert(Sql sql, List<Message> messages) throws SQLException {
         // The days are written in order, so that the later of two duplicates remains.
         SortedMap<String, List<Message>> bySegment = new TreeMap<>();
-        messages.stream()
+        Erasures.withoutErased(sql, messages).stream()
                 .collect(Collectors.groupingBy(Message::segment))
                 .forEach((key, ofSegment) -> bySegment.put(key.name(), ofSegment));
         for (List<Message> ofSegment : bySegment.values()) {
@@ -84,15 +83,6 @@ final class MessageTables {
     /** Deletes the duplicates of these messages from a segment. */
     static void delete(Sql sql, String table, List<Message> messages) throws SQLException {
         sql.batch("DELETE FROM " + table + " WHERE entity = ? AND time = ? AND hash = ?", messages, Message::key);
-    }
-
-    static void erase(Sql sql, List<Erasure> erasures) throws SQLException {
-        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
-            sql.batch(
-                    "DELETE FROM " + segment.table() + " WHERE entity BETWEEN ? AND ? AND arrived <= ?",
-                    erasures,
-                    erasure -> List.of(erasure.first(), erasure.last(), erasure.requested()));
-        }
     }
 
     /** Drops one segment that none of its rules keeps any longer. Returns false if there is no such segment. */

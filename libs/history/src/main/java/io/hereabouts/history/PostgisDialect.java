@@ -22,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +34,9 @@ final class PostgisDialect implements Dialect {
 
     private static final String SCHEMA = "history_data";
     private static final String UNIQUE_VIOLATION = "23505";
+    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration ERASE_TIMEOUT = Duration.ofHours(1);
+    private static final Duration NETWORK_SLACK = Duration.ofSeconds(3);
 
     /** A new segment has no statistics yet, so the planner would take it for tiny, and scan it once for each key. */
     private static final String SESSION = "SET search_path = " + SCHEMA + "; SET jit = off; SET enable_seqscan = off";
@@ -57,7 +59,7 @@ final class PostgisDialect implements Dialect {
     @Override
     public void migrate() {
         Flyway.configure()
-                .dataSource(dataSource(Duration.ofMinutes(1)))
+                .dataSource(dataSource(WRITE_TIMEOUT))
                 .locations(MIGRATIONS + "common", MIGRATIONS + "postgis")
                 .schemas(SCHEMA)
                 .placeholders(Map.of(
@@ -70,24 +72,25 @@ final class PostgisDialect implements Dialect {
 
     @Override
     public HikariConfig readers(Duration timeout) {
-        HikariConfig pool = pool(timeout.plusSeconds(3), "statement_timeout = " + timeout.toMillis());
+        HikariConfig pool = pool(timeout);
         pool.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
         return pool;
     }
 
     @Override
     public HikariConfig writers() {
-        // Without the timeout, a frozen recorder would keep its checkpoints locked against its successor.
-        HikariConfig pool = pool(Duration.ofMinutes(2), "idle_in_transaction_session_timeout = '30s'");
+        HikariConfig pool = pool(WRITE_TIMEOUT);
         pool.setMaximumPoolSize(3);
         return pool;
     }
 
-    private HikariConfig pool(Duration socketTimeout, String setting) {
+    private HikariConfig pool(Duration statementTimeout) {
         HikariConfig pool = new HikariConfig();
-        pool.setDataSource(dataSource(socketTimeout));
+        pool.setDataSource(dataSource(statementTimeout.plus(NETWORK_SLACK)));
         pool.setConnectionTimeout(target.connectTimeout().toMillis());
-        pool.setConnectionInitSql(SESSION + "; SET " + setting);
+        // Without the second timeout, a frozen recorder would keep its checkpoints locked against its successor.
+        pool.setConnectionInitSql(SESSION + "; SET statement_timeout = " + statementTimeout.toMillis()
+                + "; SET idle_in_transaction_session_timeout = '30s'");
         return pool;
     }
 
@@ -100,13 +103,20 @@ final class PostgisDialect implements Dialect {
     }
 
     @Override
-    public void beginRead(Sql sql, BooleanSupplier isOverdue) throws SQLException {
+    public void beginRead(Sql sql) throws SQLException {
         sql.connection().setAutoCommit(false);
     }
 
     @Override
     public void beginWrite(Sql sql) throws SQLException {
         sql.connection().setAutoCommit(false);
+    }
+
+    @Override
+    public void allowLongStatements(Sql sql) throws SQLException {
+        sql.update("SET LOCAL statement_timeout = " + ERASE_TIMEOUT.toMillis());
+        sql.connection().setNetworkTimeout(Runnable::run, (int)
+                ERASE_TIMEOUT.plus(NETWORK_SLACK).toMillis());
     }
 
     @Override

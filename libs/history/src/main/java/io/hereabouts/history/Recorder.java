@@ -151,6 +151,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
     }
 
     static void deleteExpired(HistoryDatabase database, Instant now) throws HistoryException {
+        database.write(sql -> Recording.markExpired(sql, now));
         boolean hasDeleted = true;
         while (hasDeleted && !Thread.currentThread().isInterrupted()) {
             hasDeleted = database.writeAndGet(
@@ -168,6 +169,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
                 try {
                     var unused = changes.tryAcquire(RECONCILE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                     step.run();
+                    lastFailure = "";
                 } catch (InterruptedException e) {
                     return;
                 } catch (HistoryException | ExecutionException | RuntimeException e) {

@@ -15,16 +15,18 @@ import org.jspecify.annotations.Nullable;
  * effect on them. The messages of a removed rule are kept for the rule's last {@code keep}. Immutable.
  *
  * @param rule the name of the rule; null if the rule has been removed
+ * @param expiredBefore rows that arrived before this time may have been deleted, even if {@code keep} was raised since
  */
-record Recording(TopicFilter filter, @Nullable String rule, int keepDays) {
+record Recording(TopicFilter filter, @Nullable String rule, int keepDays, Instant expiredBefore) {
 
     /** The topic filter that stands for events and visits. No rule can have it, because it begins with a dollar. */
     static final TopicFilter EVENTS = TopicFilter.parse(TrackerTopics.EVENTS + "#");
 
     static List<Recording> all(Sql sql) throws SQLException {
         return sql.list(
-                new Select("topic_filter, rule, keep_days", "recordings").then("ORDER BY topic_filter"),
-                row -> new Recording(TopicFilter.parse(row.getString(1)), row.getString(2), row.getInt(3)));
+                new Select("topic_filter, rule, keep_days, expired_before", "recordings").then("ORDER BY topic_filter"),
+                row -> new Recording(
+                        TopicFilter.parse(row.getString(1)), row.getString(2), row.getInt(3), sql.time(row, 4)));
     }
 
     /** Stores the current rules, and marks all other rules as removed. */
@@ -40,9 +42,19 @@ record Recording(TopicFilter filter, @Nullable String rule, int keepDays) {
 
     private static void store(Sql sql, List<HistoryRule> rules, String onConflict) throws SQLException {
         sql.batch(
-                "INSERT INTO recordings VALUES (?, ?, ?) ON CONFLICT (topic_filter) " + onConflict,
+                "INSERT INTO recordings VALUES (?, ?, ?, ?) ON CONFLICT (topic_filter) " + onConflict,
                 rules,
-                rule -> List.of(rule.topic().value(), rule.name(), rule.keepDays()));
+                rule -> List.of(rule.topic().value(), rule.name(), rule.keepDays(), Instant.EPOCH));
+    }
+
+    /** Advances {@link #expiredBefore}. Call this method before deleting expired rows. */
+    static void markExpired(Sql sql, Instant now) throws SQLException {
+        sql.batch(
+                "UPDATE recordings SET expired_before = ? WHERE topic_filter = ?",
+                all(sql).stream()
+                        .filter(each -> each.keptSince(now).isAfter(each.expiredBefore))
+                        .toList(),
+                each -> List.of(each.keptSince(now), each.filter.value()));
     }
 
     boolean isEvents() {

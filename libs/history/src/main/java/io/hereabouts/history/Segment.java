@@ -78,6 +78,7 @@ record Segment(long id, List<TopicFilter> filters, boolean replayed, Instant fir
         return replayed == message.segment().replayed()
                 && !message.time().isBefore(first)
                 && !message.time().isAfter(last)
+                && !message.existsSince().isAfter(lastArrived)
                 && filters.get(0).matches(message.topic());
     }
 }

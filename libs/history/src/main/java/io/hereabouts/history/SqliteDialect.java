@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +60,7 @@ final class SqliteDialect implements Dialect {
     public HikariConfig readers(Duration timeout) {
         HikariConfig pool = new HikariConfig();
         pool.setDataSource(dataSource(new SQLiteConfig()));
+        pool.setConnectionTimeout(timeout.toMillis());
         return pool;
     }
 
@@ -87,12 +87,12 @@ final class SqliteDialect implements Dialect {
     }
 
     @Override
-    public void beginRead(Sql sql, BooleanSupplier isOverdue) throws SQLException {
+    public void beginRead(Sql sql) throws SQLException {
         ProgressHandler.setHandler(
                 sql.connection().unwrap(Connection.class), INSTRUCTIONS_PER_DEADLINE_CHECK, new ProgressHandler() {
                     @Override
                     protected int progress() {
-                        return isOverdue.getAsBoolean() ? 1 : 0;
+                        return sql.isOverdue().getAsBoolean() ? 1 : 0;
                     }
                 });
         sql.update("BEGIN");

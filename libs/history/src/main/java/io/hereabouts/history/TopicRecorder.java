@@ -151,22 +151,28 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
     }
 
     private void resume() throws HistoryException, InterruptedException {
-        Instant now = Instant.now();
-        Map<TopicPartition, ListOffsetsResultInfo> firsts = list(OffsetSpec.forTimestamp(0));
-        Map<TopicPartition, ListOffsetsResultInfo> starts = list(OffsetSpec.earliest());
-        Map<Integer, Available> available = new HashMap<>();
-        list(OffsetSpec.latest()).forEach((partition, end) -> {
-            long first = requireNonNull(firsts.get(partition)).timestamp();
-            long start = requireNonNull(starts.get(partition)).offset();
-            available.put(
-                    partition.partition(),
-                    new Available(start, end.offset(), first < 0 ? now : Instant.ofEpochMilli(first)));
-        });
-        BatchWriter resumed = new BatchWriter(database, topic, available, new Changes(config.names()), monitor);
+        BatchWriter resumed = new BatchWriter(database, topic, available(), new Changes(config.names()), monitor);
         resumed.offsets().forEach(consumer::seek);
         consumer.resume(consumer.assignment());
         writer = resumed;
         commit(resumed.offsets());
+    }
+
+    private Map<Integer, Available> available() throws InterruptedException {
+        long now = System.currentTimeMillis();
+        Map<TopicPartition, ListOffsetsResultInfo> firsts = list(OffsetSpec.forTimestamp(0));
+        Map<TopicPartition, ListOffsetsResultInfo> starts = list(OffsetSpec.earliest());
+        // Beyond its retention, Kafka keeps the records of some partitions longer than those of others.
+        boolean hasDeleted = starts.values().stream().anyMatch(start -> start.offset() > 0);
+        long guaranteed = hasDeleted ? now - config.topics().retention().toMillis() : 0;
+        Map<Integer, Available> available = new HashMap<>();
+        list(OffsetSpec.latest()).forEach((partition, end) -> {
+            long first = requireNonNull(firsts.get(partition)).timestamp();
+            long start = requireNonNull(starts.get(partition)).offset();
+            Instant completeSince = Instant.ofEpochMilli(first < 0 ? now : Math.max(first, guaranteed));
+            available.put(partition.partition(), new Available(start, end.offset(), completeSince));
+        });
+        return available;
     }
 
     private void recordBatch(BatchWriter current) throws HistoryException, InterruptedException {

@@ -26,6 +26,8 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +47,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +87,7 @@ abstract class HistoryContract {
         deadLetters.clear();
         Recorder.deleteExpired(database, TimeRange.ALL.to());
         database.write(sql -> {
-            for (String table : List.of("recordings", "checkpoints", "gaps", "visits")) {
+            for (String table : List.of("recordings", "checkpoints", "gaps", "erasures", "visits")) {
                 sql.update("DELETE FROM " + table);
             }
         });
@@ -220,17 +223,24 @@ abstract class HistoryContract {
                 .add(day(1), byPrefix, fix(ERASE, day(1), 0, "bus/"))
                 .add(day(2), VAN, fix("fleet/x", day(0), 1, "2"))
                 .recordWith(FLEET);
-        log.recordWith(FLEET, rule("#", 3));
-        // The tracker lags, so its event and its copy of the request arrive after the entity's next message.
-        new Partition()
-                .add(day(3), VAN, event(EVENTS, "enter", "site/1", NOON, NOON, ""))
-                .add(day(3), VAN, fix(ERASE, day(1), 0, ""))
-                .add(day(3), VAN, event(EVENTS, "enter", "site/2", NOON, NOON, ""))
-                .recordWith(ALL_EVENTS);
-
+        // The new rule is removed again before it has read the requests.
+        var erased = log.records.subList(0, 4);
+        log.writer(FLEET, rule("#", 3)).write(erased, BatchWriter.progressAfter(erased));
         assertThat(payloads(VAN)).containsExactly("2");
         assertThat(payloads("bus/ä")).isEmpty();
         assertThat(payloads("van/70")).isEqualTo(payloads("busy")).hasSize(1);
+
+        int own = Partitions.partitionOf(EntityId.of(VAN), 2);
+        // The tracker lags, so its event and its tasks' copies of a request arrive after the entity's next message.
+        new Partition()
+                .add(day(3), VAN, event(EVENTS, "enter", "site/1", NOON, NOON, ""))
+                .add(day(3), byPrefix, fix(ERASE, day(1), 0, "van/7"), new TaskHeader(own, 2).toHeaders())
+                .add(day(3), VAN, event(EVENTS, "enter", "site/2", NOON, NOON, ""))
+                .add(day(4), byPrefix, fix(ERASE, day(1), 0, "van/7"), new TaskHeader(1 - own, 2).toHeaders())
+                .recordWith(ALL_EVENTS);
+
+        assertThat(payloads(VAN)).containsExactly("2");
+        assertThat(payloads("van/70")).isEmpty();
         assertThat(visits(TimeRange.ALL)).extracting(Visit::geofence).containsExactly("site/2");
         assertThat(events(null)).containsExactly("enter site/2");
     }
@@ -314,8 +324,7 @@ abstract class HistoryContract {
                         List.of(new TimeRange(day(-1), day(0)), new TimeRange(day(1), day(3)))));
         assertThat(queries.messageCoverage(van, List.of("other"), week, day(6)))
                 .isEqualTo(new Coverage(null, List.of(), List.of(week)));
-        assertThat(queries.messageCoverage(van, List.of(), week, day(30)).notRecorded())
-                .containsExactly(week);
+
         assertThat(queries.messageCoverage(van, List.of(), morning, day(6)).notRecorded())
                 .isEmpty();
         assertThat(queries.messageCoverage(EntityId.of("van/8"), List.of(), morning, day(6))
@@ -324,6 +333,18 @@ abstract class HistoryContract {
         database.write(sql -> Recording.replaceAll(sql, List.of()));
         assertThat(queries.messageCoverage(van, List.of(), week, day(6)).notRecorded())
                 .endsWith(new TimeRange(day(4), day(6)));
+
+        Partition nextGeneration = new Partition().add(day(5), VAN, fix("fleet/7", day(5), 1, "1"));
+        nextGeneration.recordWith(rule);
+        assertThat(queries.messageCoverage(null, List.of(), week, day(6)).notRecorded())
+                .endsWith(new TimeRange(day(4), day(5)));
+        assertThat(queries.messageCoverage(null, List.of(), morning, day(6)).notRecorded())
+                .isEmpty();
+
+        Recorder.deleteExpired(database, day(30));
+        nextGeneration.recordWith(rule("fleet/#", 90));
+        assertThat(queries.messageCoverage(van, List.of(), week, day(30)).notRecorded())
+                .containsExactly(week);
     }
 
     @Test
@@ -414,6 +435,10 @@ abstract class HistoryContract {
         private int start;
 
         Partition add(Instant arrived, String key, Publication value) {
+            return add(arrived, key, value, new RecordHeaders());
+        }
+
+        Partition add(Instant arrived, String key, Publication value, Headers headers) {
             records.add(new ConsumerRecord<>(
                     id,
                     0,
@@ -424,7 +449,7 @@ abstract class HistoryContract {
                     0,
                     key.getBytes(UTF_8),
                     Framing.encode(value),
-                    new RecordHeaders(),
+                    headers,
                     Optional.empty()));
             return this;
         }

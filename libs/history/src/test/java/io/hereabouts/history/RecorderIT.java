@@ -85,9 +85,11 @@ class RecorderIT {
         assertThat(postgis.sql("SELECT count(*) FROM history.messages")).isEqualTo("" + (2 * VANS - 1));
         await().atMost(TIMEOUT).until(() -> metrics.stream().allMatch(each -> metric(each, "failing") == 0));
         assertThat(metrics).allMatch(each -> metric(each, "rows") > 0);
+        assertThat(metrics.stream().mapToDouble(each -> metric(each, "rows")).sum())
+                .isEqualTo(2 * VANS - 1);
         List<String> deadLetters = new ArrayList<>();
         TopicReader.readAll(kafka, topics.deadLetters(), record -> deadLetters.add(new String(record.key(), UTF_8)));
-        assertThat(deadLetters).containsOnly("van/0");
+        assertThat(deadLetters).containsExactly("van/0");
     }
 
     private void publish(double lon) throws Exception {

@@ -2,9 +2,10 @@
 
 -- Each topic filter that has ever been recorded. The rule is null after it was removed.
 CREATE TABLE recordings (
-    topic_filter text PRIMARY KEY,
-    rule         text,
-    keep_days    integer NOT NULL
+    topic_filter   text PRIMARY KEY,
+    rule           text,
+    keep_days      integer NOT NULL,
+    expired_before ${time} NOT NULL
 );
 
 -- How far each topic filter is recorded in each partition. A Kafka topic that is created again has a new id.
@@ -24,6 +25,14 @@ CREATE TABLE gaps (
     topic_filter text NOT NULL,
     began        ${time} NOT NULL,
     ended        ${time} NOT NULL
+);
+
+-- The requests to erase the history of an entity, or of all entities with a prefix. They expire with the events.
+CREATE TABLE erasures (
+    requested ${time} NOT NULL,
+    entity    ${entity} NOT NULL,
+    is_prefix boolean NOT NULL,
+    PRIMARY KEY (requested, entity, is_prefix)
 );
 
 -- One row for each table messages_<id>. The topic filters are separated by line feeds.

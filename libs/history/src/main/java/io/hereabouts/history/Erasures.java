@@ -1,0 +1,77 @@
+package io.hereabouts.history;
+
+import com.google.common.collect.Lists;
+import io.hereabouts.history.Change.Erasure;
+import io.hereabouts.history.Change.Message;
+import io.hereabouts.schemas.kafka.TaskHeader;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Carries out requests to erase history. The requests are also stored, because Kafka still has the erased messages, and
+ * a new rule would record them again. Stateless.
+ */
+final class Erasures {
+
+    private Erasures() {}
+
+    static void apply(Sql sql, List<Erasure> requests) throws SQLException {
+        sql.dialect().allowLongStatements(sql);
+        List<Erasure> pending = new ArrayList<>();
+        for (Erasure request : requests) {
+            int stored = sql.update(
+                    "INSERT INTO erasures VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
+                    request.requested(),
+                    request.id(),
+                    request.isPrefix());
+            // The request in publications is never skipped, because earlier messages may have been written after its
+            // copy.
+            if (stored > 0 || request.task() == null) {
+                pending.add(request);
+            }
+            if (request.task() != null) {
+                eraseRows(sql, "events", request, request.task());
+                eraseRows(sql, "visits", request, request.task());
+            }
+        }
+        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
+            sql.batch(
+                    "DELETE FROM " + segment.table() + " WHERE entity BETWEEN ? AND ? AND arrived <= ?",
+                    pending,
+                    request -> List.of(request.id(), request.lastId(), request.requested()));
+        }
+    }
+
+    private static void eraseRows(Sql sql, String table, Erasure request, TaskHeader task) throws SQLException {
+        List<String> entities = sql.list(
+                new Select("DISTINCT entity", table).where("entity BETWEEN ? AND ?", request.id(), request.lastId()),
+                row -> row.getString(1));
+        sql.batch(
+                "DELETE FROM " + table + " WHERE entity = ? AND arrived <= ?",
+                entities.stream().filter(task::tracks).toList(),
+                entity -> List.of(entity, request.arrived()));
+    }
+
+    /** Returns the messages that no later request has erased. */
+    static List<Message> withoutErased(Sql sql, List<Message> messages) throws SQLException {
+        Map<String, Instant> byId = new HashMap<>();
+        Map<String, Instant> byPrefix = new HashMap<>();
+        Select later = new Select("entity, is_prefix, requested", "erasures")
+                .where("requested > ?", Collections.min(Lists.transform(messages, Message::arrived)))
+                .then("ORDER BY requested");
+        sql.scan(later, row -> {
+            (row.getBoolean(2) ? byPrefix : byId).put(row.getString(1), sql.time(row, 3));
+            return true;
+        });
+        List<Message> kept = new ArrayList<>(messages);
+        kept.removeIf(message -> message.arrived().isBefore(byId.getOrDefault(message.entity(), Instant.MIN)));
+        byPrefix.forEach((prefix, requested) -> kept.removeIf(message ->
+                message.entity().startsWith(prefix) && message.arrived().isBefore(requested)));
+        return kept;
+    }
+}
