@@ -202,6 +202,21 @@ services:
       - prometheus-data:/prometheus
     restart: unless-stopped
 
+  # Creates the read-only database user of Grafana. Unlike an init script, this also works on an existing volume.
+  history-reader:
+    image: postgis/postgis:16-3.4
+    platform: linux/amd64
+    profiles: ["monitoring"]
+    entrypoint: ["psql", "-h", "postgis", "-U", "hereabouts", "-v", "ON_ERROR_STOP=1", "-f", "/history-reader.sql"]
+    command: ["-v", "owner=hereabouts", "-v", "password=${HISTORY_READER_PASSWORD:-history}"]
+    environment:
+      PGPASSWORD: ${POSTGIS_PASSWORD:-hereabouts}
+    volumes:
+      - ./deploy/docker/monitoring/grafana/history-reader.sql:/history-reader.sql:ro
+    depends_on:
+      postgis:
+        condition: service_healthy
+
   grafana:
     image: grafana/grafana:12.1.0
     profiles: ["monitoring"]
@@ -213,13 +228,17 @@ services:
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/provisioning/dashboards/hereabouts.json
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
+      HISTORY_READER_PASSWORD: ${HISTORY_READER_PASSWORD:-history}
     ports:
       - "127.0.0.1:${GRAFANA_PORT:-3000}:3000"
     volumes:
       - ./deploy/docker/monitoring/grafana/datasources:/etc/grafana/provisioning/datasources:ro
       - ./deploy/docker/monitoring/grafana/dashboards:/etc/grafana/provisioning/dashboards:ro
     depends_on:
-      - prometheus
+      prometheus:
+        condition: service_started
+      history-reader:
+        condition: service_completed_successfully
     restart: unless-stopped
 
   # Runs a hereabouts command: docker compose run --rm cli COMMAND

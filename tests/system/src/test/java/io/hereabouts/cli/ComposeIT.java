@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.Component;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.kafka.TestKafka;
@@ -58,6 +59,7 @@ class ComposeIT {
     private final int httpPort = Ports.free();
     private final Map<String, String> addresses = new HashMap<>();
     private JsonNode services;
+    private HistoryDashboard dashboard;
     private Path directory;
     private Path volume;
     private Path idFile;
@@ -75,6 +77,8 @@ class ComposeIT {
         services = new ObjectMapper().valueToTree(compose).path("services");
         TestKafka kafka = started.add(TestKafka.shared());
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        dashboard = started.add(new HistoryDashboard(database));
+        dashboard.createRole();
         addresses.put("kafka.bootstrap-servers", kafka.bootstrapServers());
         addresses.put("topics.prefix", kafka.prefix());
         addresses.put("world.postgis.url", database.url());
@@ -197,6 +201,51 @@ class ComposeIT {
                 member));
 
         assertThat(example.requireSuccess()).contains("got traffic/now", "entity:" + member);
+    }
+
+    @Test
+    void shouldAnswerEveryQueryOfTheHistoryDashboardAndLetGrafanaDoNothingElse() throws Exception {
+        Path depots = Files.writeString(directory.resolve("depots.csv"), "id,lon,lat\n1,11.5,48.1\n");
+        cli("world", "import", depots.toString(), "--category", "yard");
+        Wiring.of(Settings.load(Optional.empty(), addresses, environment("tracker")))
+                .applyRules(
+                        """
+                        collections: {yards: {geofences: {stages: [{categories: [yard]}]}, distance: 50}}
+                        history: {fleet: {topic: 'fleet/#'}}
+                        """);
+        try (MqttTestClient van = MqttTestClient.connected(mqttPort, "van")) {
+            List<String> payloads = List.of("{\"speed\":10}", "{\"speed\":30}", "{\"speed\":\"high\"}", "7", "text");
+            for (int n = 0; n < payloads.size(); n++) {
+                van.publish(
+                        "fleet/7",
+                        MqttQos.AT_LEAST_ONCE,
+                        payloads.get(n),
+                        "entity",
+                        "van/7",
+                        "location",
+                        "geo:48." + n + ",11.5",
+                        "event-time",
+                        "2024-05-04T10:0" + n + ":00Z");
+            }
+        }
+
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
+                        dashboard.show("2024-05-04", "van/7", "speed"))
+                .hasSize(6)
+                .containsEntry("$entity", List.of("van/7"))
+                .containsEntry("$field", List.of("speed"))
+                .containsEntry("positions", List.of("van/7|2024-05-04 10:04:00+00|11.5|48.4"))
+                .containsEntry("field", List.of("1714816800|20|10|30"))
+                .containsEntry("visits", List.of("yard/1|yards|2024-05-04 10:01:00+00|2024-05-04 10:02:00+00|60"))
+                .hasEntrySatisfying("track", fixes -> assertThat(fixes).hasSize(5)));
+
+        // Compose runs the script at every start.
+        dashboard.createRole();
+        assertThat(dashboard.rows("SHOW statement_timeout")).containsExactly("30s");
+        for (String sql :
+                List.of("DELETE FROM history.messages", "TABLE history_data.messages", "TABLE hereabouts.entity")) {
+            assertThatThrownBy(() -> dashboard.rows(sql)).hasMessageContaining("permission denied");
+        }
     }
 
     @Test
