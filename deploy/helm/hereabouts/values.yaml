@@ -16,7 +16,8 @@ kafka:
   existingSecret: ""
 
 postgis:
-  # A JDBC URL. Without one, the world model is stored in Kafka and loaded into memory.
+  # A JDBC URL. Without one, the world model is stored in Kafka and loaded into memory, and the history lasts only as
+  # long as the console's pod.
   url: ""
   user: hereabouts
   # A Secret with the user's password, and the key of that password.

@@ -239,6 +239,23 @@ tests:
           - {labels: '{alertname="HereaboutsWebhookDropsEvents",webhook="c"}', value: 1}
           - {labels: '{alertname="HereaboutsWebhookDropsEvents",webhook="d"}', value: 1}
 
+  - name: a recorder that fails, is late or skips records, not one after a short outage
+    interval: 1m
+    input_series:
+      - {series: 'hereabouts_history_failing{instance="a"}', values: 1x20}
+      - {series: 'hereabouts_history_delay_seconds{instance="a"}', values: 400x20}
+      - {series: 'hereabouts_history_failing{instance="b"}', values: 0x20}
+      - {series: 'hereabouts_history_delay_seconds{instance="b"}', values: 400x20}
+      - {series: 'hereabouts_history_dead_letters_total{instance="c"}', values: 0x17 1x2}
+      - {series: 'hereabouts_history_failing{instance="d"}', values: 0x17 1x2}
+    promql_expr_test:
+      - expr: sum by (alertname, instance) (ALERTS{alertname=~"HereaboutsHistory.*",alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="HereaboutsHistoryFailing",instance="a"}', value: 1}
+          - {labels: '{alertname="HereaboutsHistoryDelayed",instance="b"}', value: 1}
+          - {labels: '{alertname="HereaboutsHistoryDeadLetters",instance="c"}', value: 1}
+
   - name: interests that keep waiting
     interval: 1m
     input_series:

@@ -159,6 +159,29 @@ groups:
           summary: "The webhook {{ $labels.webhook }} has given up events"
           description: Run 'hereabouts doctor'. Refused events are in the Kafka topic dead-letters.
 
+      - alert: HereaboutsHistoryFailing
+        expr: hereabouts_history_failing > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot record {{ $labels.table }}"
+          description: Run 'hereabouts doctor' for the error. Kafka deletes unrecorded data after topics.retention.
+
+      - alert: HereaboutsHistoryDelayed
+        expr: hereabouts_history_delay_seconds > 300 unless hereabouts_history_failing > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} records {{ $labels.table }} {{ $value | humanizeDuration }} late"
+          description: The database is too slow. Give it more resources, or record fewer topics.
+
+      - alert: HereaboutsHistoryDeadLetters
+        expr: increase(hereabouts_history_dead_letters_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has left {{ $labels.table }} out of the history"
+          description: The records in the Kafka topic dead-letters have the reason.
+
       - alert: HereaboutsPublishersPaused
         expr: hereabouts_edge_publishers_paused > 0
         for: 5m

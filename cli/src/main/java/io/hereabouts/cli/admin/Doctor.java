@@ -84,6 +84,9 @@ final class Doctor {
         if (!skip(TrackerCheck.NAME, "topics")) {
             checks.add(new TrackerCheck(wiring.kafka(), wiring.topics()).run());
         }
+        if (!skip(HistoryCheck.NAME, "topics")) {
+            checks.add(new HistoryCheck(wiring).run());
+        }
         if (!skip(RulesCheck.NAME, "topics")) {
             checks.addAll(new RulesCheck(wiring).run());
         }

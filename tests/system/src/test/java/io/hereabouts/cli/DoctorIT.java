@@ -75,11 +75,11 @@ class DoctorIT {
     @Test
     @Order(1)
     void shouldBeGreenOnAnEmptyWorld() throws Exception {
-        assertThat(doctor(0)).hasSize(11).allSatisfy((check, state) -> assertThat(state)
+        assertThat(doctor(0)).hasSize(12).allSatisfy((check, state) -> assertThat(state)
                 .as(check)
                 .isEqualTo(
                         switch (check) {
-                            case "round trip", "tracker" -> "SKIPPED";
+                            case "round trip", "tracker", "history" -> "SKIPPED";
                             case "durability" -> "WARNING";
                             default -> "OK";
                         }));
@@ -108,9 +108,9 @@ class DoctorIT {
 
         assertThat(text.code()).as(text.out()).isZero();
         assertThat(text.out().lines())
-                .hasSize(11)
-                .filteredOn(
-                        line -> !line.startsWith("ok") && !line.matches("skipped +tracker +no tracker has run yet.*"))
+                .hasSize(12)
+                .filteredOn(line ->
+                        !line.startsWith("ok") && !line.matches("skipped +(tracker|history) +no \\w+ has run yet.*"))
                 .singleElement()
                 .asString()
                 .matches("WARNING +durability +Kafka has one broker.*");

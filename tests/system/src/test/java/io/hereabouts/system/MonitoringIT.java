@@ -71,6 +71,7 @@ class MonitoringIT {
         EmbeddedStack stack = cluster.add(
                 EmbeddedStack.launch(settings, endpoint.metrics(), TwoEdges.CITY.entities(), health, line -> {}));
         stack.startTracker(endpoint.metrics());
+        stack.startConsole(endpoint.metrics());
         client = cluster.add(MqttTestClient.connected(stack.mqttPort(), "client"));
         client.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", TwoEdges.neighborhood());
         await().until(() -> prometheus.status("/-/ready") == 200);

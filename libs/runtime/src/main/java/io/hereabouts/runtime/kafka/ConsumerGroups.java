@@ -6,6 +6,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
@@ -155,9 +156,13 @@ public final class ConsumerGroups {
 
     /** Returns the distinct statuses that the trackers have last reported, even if no tracker is running now. */
     public List<TrackerStatus> trackerStatuses(TopicCatalogue topics) throws ExecutionException, InterruptedException {
-        return TrackerStatus.of(admin.listConsumerGroupOffsets(topics.eventForwarderGroup())
-                .partitionsToOffsetAndMetadata()
-                .get()
-                .values());
+        return TrackerStatus.of(commits(topics.eventForwarderGroup()));
+    }
+
+    /** Returns the last commit of a group in each partition in which it has committed an offset. */
+    public List<OffsetAndMetadata> commits(String group) throws ExecutionException, InterruptedException {
+        return admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().values().stream()
+                .filter(Objects::nonNull)
+                .toList();
     }
 }
