@@ -509,7 +509,8 @@
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>3600</it.timeout.seconds>
         <errorprone.excluded.paths>.*/target/generated-.*/.*</errorprone.excluded.paths>
-        <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300 -Dhereabouts.sessions.seeds=6</test.jvm.args>
+        <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300 -Dhereabouts.sessions.seeds=6
+          -Dhereabouts.history.outage-seconds=300</test.jvm.args>
       </properties>
       <build>
         <plugins>
@@ -665,7 +666,8 @@
           -Dhereabouts.austin.positions=50000 -Dhereabouts.edge.kills=10
           -Dhereabouts.retained.rounds=420 -Dhereabouts.world.swaps=100 -Dhereabouts.sessions.seeds=6
           -Dhereabouts.chaos.rate=300 -Dhereabouts.chaos.devices=5000 -Dhereabouts.chaos.moves=1000
-          -Dhereabouts.chaos.broker-minutes=3 -Dhereabouts.webhook.outage-seconds=300</test.jvm.args>
+          -Dhereabouts.chaos.broker-minutes=3 -Dhereabouts.webhook.outage-seconds=300
+          -Dhereabouts.history.outage-seconds=300</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>
         <it.timeout.seconds>43200</it.timeout.seconds>
       </properties>

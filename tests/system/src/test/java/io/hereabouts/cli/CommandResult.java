@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** The exit code and the output of a {@code hereabouts} command that ran in this JVM. */
-record CommandResult(int code, String out, String err) {
+public record CommandResult(int code, String out, String err) {
 
     /** Runs the command with {@code args} followed by {@code more}. */
-    static CommandResult of(String[] args, String... more) {
+    public static CommandResult of(String[] args, String... more) {
         return of(
                 new StringWriter(),
                 new StringWriter(),

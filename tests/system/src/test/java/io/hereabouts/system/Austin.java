@@ -44,10 +44,15 @@ final class Austin {
 
     /** Returns the last bus positions of the day, in the order of time. */
     static List<String[]> positions(Path austin) throws IOException {
-        List<String[]> day = rows(austin.resolve("buses-2017-03-21.csv.gz")).stream()
+        List<String[]> day = day(austin);
+        return day.subList(Math.max(0, day.size() - POSITIONS), day.size());
+    }
+
+    /** Returns all bus positions of the day, in the order of time. */
+    static List<String[]> day(Path austin) throws IOException {
+        return rows(austin.resolve("buses-2017-03-21.csv.gz")).stream()
                 .sorted(Comparator.comparing(row -> row[1]))
                 .toList();
-        return day.subList(Math.max(0, day.size() - POSITIONS), day.size());
     }
 
     /** Writes bus positions to a new CSV file in {@code directory}. */
@@ -70,6 +75,10 @@ final class Austin {
                 JSON.readTree(Path.of("../../docs/examples/austin-buses.json").toFile());
         Mapping mapping = Mapping.load(Files.writeString(
                 directory.resolve("mapping.json"), json.put("qos", qos).toString()));
+        return replay(file, mapping, kafka, topics);
+    }
+
+    static CompletableFuture<Void> replay(Path file, Mapping mapping, KafkaConnection kafka, TopicCatalogue topics) {
         return Background.run(() -> {
             try (KafkaPublicationSink sink = KafkaPublicationSink.open(kafka, topics)) {
                 Replay.run(

@@ -169,7 +169,7 @@ class Cluster implements AutoCloseable {
         return Settings.load(Optional.empty(), settingsByKey(more), Map.of());
     }
 
-    private Map<String, String> settingsByKey(String... more) {
+    final Map<String, String> settingsByKey(String... more) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "kafka.bootstrap-servers", kafka.bootstrapServers(),
                 "topics.prefix", topics.prefix(),

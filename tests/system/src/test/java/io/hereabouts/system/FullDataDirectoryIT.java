@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.system.SmallDisk.SmallFileSystem;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +17,7 @@ class FullDataDirectoryIT {
 
     @Test
     void shouldSayThatTheDiskIsFullBeforeKafkaStarts(@TempDir Path directory) throws Exception {
-        try (SmallDisk disk = mount(directory)) {
+        try (SmallDisk disk = SmallDisk.mountOrSkip(directory)) {
             Files.write(directory.resolve("other"), new byte[47 << 20]);
             StackSettings settings = Settings.load(
                     Optional.empty(),
@@ -29,14 +26,6 @@ class FullDataDirectoryIT {
 
             assertThatThrownBy(() -> EmbeddedStack.launch(settings, new SimpleMeterRegistry()))
                     .hasMessageContainingAll("the disk of " + disk.directory() + " is full", "set 'data'");
-        }
-    }
-
-    private static SmallDisk mount(Path directory) {
-        try {
-            return SmallFileSystem.mount(directory);
-        } catch (IOException e) {
-            return Assumptions.abort("cannot mount a small file system: " + e.getMessage());
         }
     }
 }

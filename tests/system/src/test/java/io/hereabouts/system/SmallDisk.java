@@ -5,11 +5,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 
-/** A directory for Kafka's data that fills up quickly, until it is enlarged. */
+/** A directory for the data of Kafka or the history that fills up quickly, until it is enlarged. */
 interface SmallDisk extends AutoCloseable {
 
-    /** Returns the directory for Kafka's data. */
+    /** Mounts a {@link SmallFileSystem}, or skips the calling test if this process may not do that. */
+    static SmallDisk mountOrSkip(Path directory) {
+        try {
+            return SmallFileSystem.mount(directory);
+        } catch (IOException e) {
+            return Assumptions.abort("cannot mount a small file system: " + e.getMessage());
+        }
+    }
+
+    /** Returns the directory for the data. */
     Path directory();
 
     /**
