@@ -290,7 +290,7 @@ class DoctorIT {
 
             try (RulesStore store =
                     new RulesStore(KafkaConnection.to(kafka.bootstrapServers()), TopicCatalogue.withPartitions(1))) {
-                store.set("history: {}", "");
+                store.set("reports: {}", "");
             }
             awaitDoctor("(?m)^FAILED +rules .*\\R +tracker \\S+ uses version 2, because version 3 is invalid: line 1");
             applyRules("devices.yaml");

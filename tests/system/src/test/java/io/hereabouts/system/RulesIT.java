@@ -203,13 +203,13 @@ class RulesIT {
     void shouldRefuseInvalidAndCostlyRulesWithTheirLines() throws Exception {
         long version = store.set(RULES, "").number();
         String copy = rules("ann", "get").text();
-        Path invalid = Files.writeString(directory.resolve("invalid.yaml"), copy.replace("50", "-1") + "history: {}");
+        Path invalid = Files.writeString(directory.resolve("invalid.yaml"), copy.replace("50", "-1") + "reports: {}");
         String stops = "{geofences: {stages: [{categories: [stop]}]}}";
         Path costly = Files.writeString(directory.resolve("costly.yaml"), copy + "  stops: " + stops);
 
         for (Output output : List.of(rules("ann", "apply", invalid), run("rules", "check", invalid))) {
             assertThat(output.code()).isEqualTo(2);
-            assertThat(output.text()).contains("\n  line 6: collections.depots.distance", "\n  line 7: history");
+            assertThat(output.text()).contains("\n  line 6: collections.depots.distance", "\n  line 7: reports");
         }
         assertThat(run("rules", "check", costly).code()).isZero();
         assertThat(rules("ann", "apply", costly).text()).contains("line 7: collections.stops is too costly");
@@ -242,7 +242,7 @@ class RulesIT {
     void shouldStartWithInvalidAndSlowRulesAndLoseNoEvent() throws Exception {
         long valid = store.set(RULES, "").number();
         store.set("[".repeat(100_000), "");
-        store.set(RULES + "history: {}", "");
+        store.set(RULES + "reports: {}", "");
         Edge edge = cluster.startEdge("one");
         MqttTestClient van = cluster.add(MqttTestClient.connected(edge.port(), "van"));
         van.publish("gps/7", AT_LEAST_ONCE, "{\"lon\": 1, \"lat\": 1}");
@@ -253,7 +253,7 @@ class RulesIT {
                 TrackerConfig.of(settings, cluster.kafka), resolvingAfter(mayResolve), new SimpleMeterRegistry()));
         await().untilAsserted(() -> assertThat(status().findValuesAsText("refusal"))
                 .hasSize(2)
-                .allMatch(why -> why.contains("history: unknown key")));
+                .allMatch(why -> why.contains("reports: unknown key")));
         assertThat(status().at("/processes/0/version").asLong()).isEqualTo(valid);
         assertThat(tracker.notReady()).containsExactly("is resolving the geofences of its collections");
         mayResolve.countDown();
