@@ -96,7 +96,7 @@ public final class HistoryCommand {
                 paramLabel = "FENCE",
                 description =
                         "the area: WKT, GeoJSON, 'CIRCLE (lon lat, meters)', 'ENTITY (id)', 'AROUND (id, meters)',"
-                                + " 'ENVELOPE (west, east, north, south)', or the name of a file that contains a geofence")
+                                + " 'ENVELOPE (west, east, north, south)', or a file that contains a geofence")
         private String within = "";
 
         @Override

@@ -19,7 +19,7 @@ import org.apache.commons.csv.CSVFormat;
 
 /**
  * Writes a list as CSV (RFC 4180). A track also gets a column for each field in the JSON payloads of its first page,
- * such as {@code payload.engine.rpm}. Any other field is only in the column {@code payload}, which has the whole payload.
+ * such as {@code payload.engine.rpm}. The column {@code payload} always has the whole payload.
  */
 final class CsvExport implements Export {
 

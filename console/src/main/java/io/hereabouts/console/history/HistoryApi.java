@@ -18,8 +18,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * The endpoints under {@code /api/history}, and {@code /api/events}. This class authorizes the requests, and divides the
- * database's connections among them. Thread-safe.
+ * The endpoints under {@code /api/history}, and {@code /api/events}. This class authorizes the requests, and divides
+ * the database's connections among them. Thread-safe.
  */
 public final class HistoryApi {
 

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Simplifies a track in space and time (Meratnia and de By, EDBT 2004). A fix is omitted if it is near the position that
- * is interpolated <em>for its time</em> from the remaining fixes. Unlike the Douglas-Peucker algorithm of JTS, this keeps
- * the start and the end of a stop on a straight road. Stateless.
+ * Simplifies a track in space and time (Meratnia and de By, EDBT 2004). A fix is omitted if it is near the position
+ * that is interpolated <em>for its time</em> from the remaining fixes. Unlike the Douglas-Peucker algorithm of JTS,
+ * this keeps the start and the end of a stop on a straight road. Stateless.
  */
 final class TrackSimplifier {
 
