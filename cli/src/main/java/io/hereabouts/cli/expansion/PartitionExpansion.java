@@ -285,9 +285,9 @@ public final class PartitionExpansion implements AutoCloseable {
         await(
                 "the recorder to finish " + old.publications(),
                 () -> admin.partitionsOf(old.publications()).isEmpty() || admin.lag(old.recorderGroup(), old) == 0,
-                () ->
-                        "; deliveries and events continue. Run 'hereabouts doctor' to check the recorder and its database,"
-                                + " or delete that Kafka topic to leave its remaining publications out of the history");
+                () -> "; deliveries and events continue. Run 'hereabouts doctor' to check the recorder and its"
+                        + " database, or delete that Kafka topic to leave its remaining publications out of the"
+                        + " history");
     }
 
     /** Waits for the routers, resolvers and trackers. The recorders leave only when the publications are deleted. */

@@ -114,7 +114,8 @@ public final class OriginPolicy implements Handler {
         http.header("Access-Control-Allow-Origin", origin)
                 .header(
                         "Access-Control-Expose-Headers",
-                        "Content-Disposition, Date, ETag, History-Lag-Seconds, History-Warning, Link, WWW-Authenticate");
+                        "Content-Disposition, Date, ETag, History-Lag-Seconds, History-Warning, Link,"
+                                + " WWW-Authenticate");
         if (http.method().equals(HandlerType.OPTIONS)) {
             http.status(204)
                     .header("Access-Control-Allow-Methods", "GET, HEAD, POST")
