@@ -139,10 +139,10 @@ final class MessageEndpoints {
 
     void seriesOfNeighborhood(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
         request.caller().require(Permission.READ_WORLD);
-        String field = Request.required("field", parameters.text("field"));
-        Duration step = parameters.step();
         NeighborhoodDescriptor descriptor =
                 new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
+        String field = Request.required("field", parameters.text("field"));
+        Duration step = parameters.step();
         Resolution resolution = world.resolve(descriptor, UnknownReferences.REFUSE, NO_POSITIONS);
         List<CategoryWarning> warnings = CategoryWarning.in(descriptor, resolution, world);
         if (!warnings.isEmpty()) {

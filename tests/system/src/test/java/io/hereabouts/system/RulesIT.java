@@ -18,6 +18,8 @@ import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryQueries;
+import io.hereabouts.history.Recorder;
+import io.hereabouts.history.RecorderConfig;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
@@ -93,6 +95,7 @@ class RulesIT {
     private Cluster cluster;
     private StackSettings settings;
     private RulesStore store;
+    private HistoryDatabase history;
     private URI console;
     private ApiClient ann;
     private ApiClient bob;
@@ -106,6 +109,7 @@ class RulesIT {
         Path security = Files.writeString(
                 directory.resolve("security.yaml"), SECURITY.formatted(Passwords.cheapHash("secret")));
         settings = cluster.settings("security.file=" + security, "neighborhood.max-entities=2");
+        history = cluster.add(HistoryDatabase.embedded(settings.data()));
         console = startConsole();
         ann = client(console, "ann");
         bob = client(startConsole(), "bob");
@@ -257,6 +261,7 @@ class RulesIT {
         assertThat(status().at("/processes/0/version").asLong()).isEqualTo(valid);
         assertThat(tracker.notReady()).containsExactly("is resolving the geofences of its collections");
         mayResolve.countDown();
+        cluster.add(Recorder.launch(RecorderConfig.of(settings, cluster.kafka), history, new SimpleMeterRegistry()));
 
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
                         ann.expect(200, "GET", "events", "").findValuesAsText("event"))
@@ -310,8 +315,8 @@ class RulesIT {
 
     private URI startConsole() throws Exception {
         ConsoleConfig config = ConsoleConfig.of(settings, cluster.kafka, Map.of());
-        HistoryQueries history = new HistoryQueries(cluster.add(HistoryDatabase.embedded(settings.data())));
-        return cluster.add(Console.launch(config, world, world::apply, history, new SimpleMeterRegistry()))
+        return cluster.add(Console.launch(
+                        config, world, world::apply, new HistoryQueries(history), new SimpleMeterRegistry()))
                 .url();
     }
 
