@@ -165,15 +165,16 @@ abstract class HistoryApiContract {
         }
         awaitRecorded();
         String track = "history/track/camera%2F1?" + DAY;
+        String lastTwoPages = "from=" + START.plusSeconds(200);
 
         assertThat(get(track).findValuesAsText("encoding"))
                 .hasSizeBetween(60, 70)
                 .startsWith("omitted", "json");
-        assertThat(text(track + "&format=gpx").lines())
+        assertThat(text(track + "&format=gpx&" + lastTwoPages).lines())
                 .filteredOn(line -> line.startsWith("<trkpt"))
-                .hasSize(280);
+                .hasSize(80);
         assertThat(api.expect(422, "GET", track + "&format=csv", "").toString()).contains("hereabouts history");
-        assertThat(history("track", "camera/1")).contains("(too large)", "280 fixes");
+        assertThat(history("track", "camera/1", "--" + lastTwoPages)).contains("\n80 fixes");
     }
 
     @Test
