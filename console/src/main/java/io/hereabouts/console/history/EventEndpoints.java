@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /** Answers the requests for the tracker's recorded events, and for the visits that result from them. Thread-safe. */
 final class EventEndpoints {
 
-    /** The number of events that {@code q} and {@code perRule} examine for one page. No index supports them. */
+    /** The number of events that {@code q} examines for one page, because no index supports a search for words. */
     private static final int SEARCHED_EVENTS = 10_000;
 
     private static final int MAX_PER_RULE = 1_000;
@@ -93,11 +93,10 @@ final class EventEndpoints {
                 parameters.openRange(),
                 parameters.id("entity"),
                 parameters.text("rule"),
-                parameters.time("since").orElse(null));
+                parameters.time("since").orElse(null),
+                parameters.number("perRule", 0, MAX_PER_RULE).orElse(null));
         Predicate<String> search = EntitySearch.matcher(EntitiesApi.searchText(request));
-        Predicate<RecordedEvent> isAmongNewest =
-                firstOfEachRule(parameters.number("perRule", 0, MAX_PER_RULE).orElse(Integer.MAX_VALUE));
-        boolean filters = parameters.has("q") || parameters.has("perRule");
+
         // A request without a start asks for the latest events, so the time before the recording is no gap.
         TimeRange expected = new TimeRange(parameters.now(), parameters.now());
         if (parameters.time("from").filter(parameters.now()::isAfter).isPresent()) {
@@ -105,17 +104,12 @@ final class EventEndpoints {
             answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", events.entity()));
         }
         answer.send(history.eventCoverage(expected, parameters.now()), (after, limit) -> {
-            Page<ListedEvent> page = history.events(events, Pages.cursor(after), filters ? SEARCHED_EVENTS : limit);
+            Page<ListedEvent> page =
+                    history.events(events, Pages.cursor(after), parameters.has("q") ? SEARCHED_EVENTS : limit);
             List<ListedEvent> read = page.items();
-            List<ListedEvent> newest = read.stream()
-                    .filter(each -> isAmongNewest.test(each.event()))
-                    .toList();
             Map<String, String> names = names(
-                    newest.stream()
-                            .flatMap(each -> Stream.ofNullable(each.event().geofence())),
-                    request,
-                    answer);
-            List<ListedEvent> found = newest.stream()
+                    read.stream().flatMap(each -> Stream.ofNullable(each.event().geofence())), request, answer);
+            List<ListedEvent> found = read.stream()
                     .filter(each -> search.test(searchedText(each.event(), names)))
                     .toList();
             Pages.Items items = Pages.Items.of(
@@ -132,12 +126,6 @@ final class EventEndpoints {
             return new Pages.Items(
                     items.list(), read.get(read.size() - 1).cursor().toString());
         });
-    }
-
-    /** Returns a predicate for one request, which accepts the first {@code count} events of each kind for each rule. */
-    private static Predicate<RecordedEvent> firstOfEachRule(int count) {
-        Map<List<String>, Integer> seen = new HashMap<>();
-        return event -> seen.merge(List.of(event.rule(), event.event()), 1, Integer::sum) <= count;
     }
 
     private static String searchedText(RecordedEvent event, Map<String, String> names) {

@@ -104,7 +104,8 @@ final class BatchWriter {
         }
         if (stored.offset() < log.start()) {
             LOG.error(
-                    "Kafka has deleted {} records of {} before they were recorded for {}, so the history has a gap after {}",
+                    "Kafka has deleted {} records of {} before they were recorded for {},"
+                            + " so the history has a gap after {}",
                     log.start() - stored.offset(),
                     topic.partition(stored.partition()),
                     stored.filter(),

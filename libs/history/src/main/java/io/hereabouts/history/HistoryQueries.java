@@ -12,15 +12,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.NavigableMap;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,9 +62,14 @@ public final class HistoryQueries {
      *
      * @param entity the entity of an event, or its geofence
      * @param arrivedSince the earliest time at which Kafka has stored an event
+     * @param perRule selects only so many of the newest events of each kind for each rule
      */
     public record EventSelection(
-            TimeRange range, @Nullable EntityId entity, @Nullable String rule, @Nullable Instant arrivedSince) {}
+            TimeRange range,
+            @Nullable EntityId entity,
+            @Nullable String rule,
+            @Nullable Instant arrivedSince,
+            @Nullable Integer perRule) {}
 
     private final HistoryDatabase database;
 
@@ -211,53 +213,7 @@ public final class HistoryQueries {
 
     /** Returns events, the newest first. */
     public Page<ListedEvent> events(EventSelection events, @Nullable Cursor after, int limit) throws HistoryException {
-        // A single query for "entity OR geofence" could not read an index in the order of the times.
-        List<String> roles = events.entity() == null ? List.of("entity") : List.of("entity", "geofence");
-        return database.read(sql -> {
-            SortedSet<ListedEvent> found =
-                    new TreeSet<>(Comparator.comparing(ListedEvent::cursor).reversed());
-            for (String role : roles) {
-                Select query = select(events, after).whereGiven(role + " = ?", events.entity());
-                found.addAll(sql.list(
-                        query.then("ORDER BY time DESC, id DESC LIMIT " + (limit + 1)), row -> event(sql, row)));
-            }
-            return Page.first(limit, List.copyOf(found));
-        });
-    }
-
-    private static Select select(EventSelection events, @Nullable Cursor after) {
-        Select query = new Select(
-                "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt",
-                "events");
-        if (after != null) {
-            query.where("time <= ? AND (time < ? OR id < ?)", after.time(), after.time(), after.sequence());
-        }
-        if (!events.range().equals(TimeRange.ALL)) {
-            query.during(events.range());
-        }
-
-        if (events.arrivedSince() != null) {
-            // Without the upper bound, SQLite would prefer to read all events in the order of their times.
-            query.where("arrived >= ? AND arrived < ?", events.arrivedSince(), TimeRange.ALL.to());
-        }
-        // The concatenation keeps SQLite from choosing the index of the rules over that of an entity.
-        return query.whereGiven(events.entity() == null ? "rule = ?" : "rule || '' = ?", events.rule());
-    }
-
-    private static ListedEvent event(Sql sql, ResultSet row) throws SQLException {
-        RecordedEvent event = new RecordedEvent(
-                row.getString(3),
-                row.getString(4),
-                row.getString(5),
-                row.getString(6),
-                row.getString(7),
-                sql.time(row, 1),
-                sql.optionalTime(row, 8),
-                row.getBoolean(9),
-                (Double) row.getObject(10),
-                row.getString(11),
-                row.getString(12));
-        return new ListedEvent(new Cursor(event.time(), row.getLong(2)), event);
+        return Page.first(limit, database.read(sql -> new EventSearch(sql, events).newest(after, limit + 1)));
     }
 
     /**

@@ -257,6 +257,10 @@ abstract class HistoryContract {
                 .recordWith(ALL_EVENTS);
 
         assertThat(events(null)).containsExactly("enter site/2", "exit site/1", "enter site/0");
+        EventSelection newestOfEachKind = new EventSelection(TimeRange.ALL, null, null, null, 1);
+        assertThat(allPages(after -> queries.events(newestOfEachKind, after, 1), ListedEvent::cursor))
+                .extracting(each -> each.event().geofence())
+                .containsExactly("site/2", "site/1");
         assertThat(events(day(1))).containsExactly("enter site/2");
         assertThat(visits(new TimeRange(NOON.plusSeconds(30), day(1))))
                 .extracting(Visit::geofence, Visit::entered, Visit::left)
@@ -398,7 +402,7 @@ abstract class HistoryContract {
     }
 
     private List<String> events(@Nullable Instant arrivedSince) throws HistoryException {
-        EventSelection events = new EventSelection(TimeRange.ALL, EntityId.of(VAN), "sites", arrivedSince);
+        EventSelection events = new EventSelection(TimeRange.ALL, EntityId.of(VAN), "sites", arrivedSince, null);
         return allPages(after -> queries.events(events, after, 1), ListedEvent::cursor).stream()
                 .map(each -> each.event().event() + " " + each.event().geofence())
                 .toList();

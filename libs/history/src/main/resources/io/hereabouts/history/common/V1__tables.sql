@@ -68,7 +68,7 @@ CREATE TABLE events (
 );
 CREATE INDEX events_by_time ON events (time, id);
 CREATE INDEX events_by_geofence ON events (geofence, time);
-CREATE INDEX events_by_rule ON events (rule, time);
+CREATE INDEX events_by_rule ON events (rule, event, time);
 CREATE INDEX events_by_arrival ON events (arrived);
 CREATE INDEX replayed_events ON events (time) WHERE replayed;
 

@@ -1,0 +1,113 @@
+package io.hereabouts.history;
+
+import io.hereabouts.history.HistoryQueries.EventSelection;
+import io.hereabouts.history.HistoryQueries.ListedEvent;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the newest events of a selection. It merges several queries that each read an index in the order of the times,
+ * because a single query would sort all events of a busy rule or geofence. Not thread-safe.
+ */
+record EventSearch(Sql sql, EventSelection events) {
+
+    private static final Comparator<ListedEvent> NEWEST_FIRST =
+            Comparator.comparing(ListedEvent::cursor).reversed();
+
+    List<ListedEvent> newest(@Nullable Cursor after, int limit) throws SQLException {
+        Integer perRule = events.perRule();
+        if (perRule == null && events.rule() == null) {
+            return find(null, null, after, limit);
+        }
+        List<ListedEvent> found = List.of();
+        for (String rule : events.rule() == null ? distinct("rule", null) : List.of(events.rule())) {
+            for (String kind : distinct("event", rule)) {
+                List<ListedEvent> ofKind =
+                        perRule == null ? find(rule, kind, after, limit) : find(rule, kind, null, perRule);
+                found = merge(
+                        found,
+                        ofKind.stream()
+                                .filter(each -> after == null || each.cursor().compareTo(after) < 0)
+                                .toList(),
+                        limit);
+            }
+        }
+        return found;
+    }
+
+    /** Lists the values of a column with one search of the index for each value. */
+    private List<String> distinct(String column, @Nullable String rule) throws SQLException {
+        List<String> values = new ArrayList<>();
+        while (true) {
+            Select next = new Select(column, "events")
+                    .whereGiven("rule = ?", rule)
+                    .where(column + " > ?", values.isEmpty() ? "" : values.get(values.size() - 1))
+                    .then("ORDER BY " + column + " LIMIT 1");
+            if (!values.addAll(sql.list(next, row -> row.getString(1)))) {
+                return values;
+            }
+        }
+    }
+
+    private List<ListedEvent> find(@Nullable String rule, @Nullable String kind, @Nullable Cursor after, int limit)
+            throws SQLException {
+        List<ListedEvent> found = List.of();
+        for (String role : events.entity() == null ? List.of("entity") : List.of("entity", "geofence")) {
+            Select query = select(after)
+                    .whereGiven(role + " = ?", events.entity())
+                    // The concatenation keeps SQLite from choosing the index of the rules over that of an entity.
+                    .whereGiven(events.entity() == null ? "rule = ?" : "rule || '' = ?", rule)
+                    .whereGiven("event = ?", kind)
+                    .then("ORDER BY time DESC, id DESC LIMIT " + limit);
+            found = merge(found, sql.list(query, this::event), limit);
+        }
+        return found;
+    }
+
+    private static List<ListedEvent> merge(List<ListedEvent> some, List<ListedEvent> others, int limit) {
+        return Stream.concat(some.stream(), others.stream())
+                .distinct()
+                .sorted(NEWEST_FIRST)
+                .limit(limit)
+                .toList();
+    }
+
+    private Select select(@Nullable Cursor after) {
+        Select query = new Select(
+                "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt",
+                "events");
+        if (after != null) {
+            query.where("time <= ? AND (time < ? OR id < ?)", after.time(), after.time(), after.sequence());
+        }
+        if (!events.range().equals(TimeRange.ALL)) {
+            query.during(events.range());
+        }
+
+        if (events.arrivedSince() != null) {
+            // Without the upper bound, SQLite would prefer to read all events in the order of their times.
+            query.where("arrived >= ? AND arrived < ?", events.arrivedSince(), TimeRange.ALL.to());
+        }
+        return query;
+    }
+
+    private ListedEvent event(ResultSet row) throws SQLException {
+        RecordedEvent event = new RecordedEvent(
+                row.getString(3),
+                row.getString(4),
+                row.getString(5),
+                row.getString(6),
+                row.getString(7),
+                sql.time(row, 1),
+                sql.optionalTime(row, 8),
+                row.getBoolean(9),
+                (Double) row.getObject(10),
+                row.getString(11),
+                row.getString(12));
+        return new ListedEvent(new Cursor(event.time(), row.getLong(2)), event);
+    }
+}
