@@ -68,6 +68,9 @@ final class Erasures {
             (row.getBoolean(2) ? byPrefix : byId).put(row.getString(1), sql.time(row, 3));
             return true;
         });
+        if (byId.isEmpty() && byPrefix.isEmpty()) {
+            return messages;
+        }
         List<Message> kept = new ArrayList<>(messages);
         kept.removeIf(message -> message.arrived().isBefore(byId.getOrDefault(message.entity(), Instant.MIN)));
         byPrefix.forEach((prefix, requested) -> kept.removeIf(message ->

@@ -1,16 +1,15 @@
 package io.hereabouts.history;
 
-import com.google.common.collect.Lists;
 import io.hereabouts.history.Change.Message;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 
 /** Writes the {@link Segment}s. Each publication is in exactly one segment, that of its latest arrival. Stateless. */
 final class MessageTables {
@@ -18,31 +17,45 @@ final class MessageTables {
     private MessageTables() {}
 
     static void insert(Sql sql, List<Message> messages) throws SQLException {
+        Map<Segment.Key, Rows> bySegment = new HashMap<>();
+        for (Message message : Erasures.withoutErased(sql, messages)) {
+            bySegment.computeIfAbsent(message.segment(), Rows::new).add(message);
+        }
         // The days are written in order, so that the later of two duplicates remains.
-        SortedMap<String, List<Message>> bySegment = new TreeMap<>();
-        Erasures.withoutErased(sql, messages).stream()
-                .collect(Collectors.groupingBy(Message::segment))
-                .forEach((key, ofSegment) -> bySegment.put(key.name(), ofSegment));
-        for (List<Message> ofSegment : bySegment.values()) {
-            insert(sql, ofSegment.get(0).segment(), groupedByEntity(ofSegment));
+        for (Rows rows : bySegment.values().stream()
+                .sorted(Comparator.comparing(each -> each.key.name()))
+                .toList()) {
+            insert(sql, rows);
         }
     }
 
-    /** Puts the messages of each entity next to each other, so that the index and a track need fewer pages. */
-    private static List<Message> groupedByEntity(List<Message> messages) {
-        List<Message> grouped = new ArrayList<>(messages.size());
-        messages.stream()
-                .collect(Collectors.groupingBy(Message::entity))
-                .values()
-                .forEach(grouped::addAll);
-        return grouped;
+    /** The new messages of one segment. They are grouped by entity, so that the index and a track need fewer pages. */
+    private static final class Rows {
+
+        private final Segment.Key key;
+        private final Map<String, List<Message>> byEntity = new HashMap<>();
+        private final LongSummaryStatistics times = new LongSummaryStatistics();
+        private long lastArrived;
+
+        Rows(Segment.Key key) {
+            this.key = key;
+        }
+
+        void add(Message message) {
+            byEntity.computeIfAbsent(message.entity(), entity -> new ArrayList<>())
+                    .add(message);
+            times.accept(message.time().toEpochMilli());
+            lastArrived = Math.max(lastArrived, message.arrived().toEpochMilli());
+        }
     }
 
-    private static void insert(Sql sql, Segment.Key key, List<Message> messages) throws SQLException {
-        Instant first = Collections.min(Lists.transform(messages, Message::time));
-        Instant last = Collections.max(Lists.transform(messages, Message::time));
-        Instant arrived = Collections.max(Lists.transform(messages, Message::arrived));
-        long id = findOrCreate(sql, key, messages.get(0));
+    private static void insert(Sql sql, Rows rows) throws SQLException {
+        List<Message> messages = new ArrayList<>();
+        rows.byEntity.values().forEach(messages::addAll);
+        Instant first = Instant.ofEpochMilli(rows.times.getMin());
+        Instant last = Instant.ofEpochMilli(rows.times.getMax());
+        Instant arrived = Instant.ofEpochMilli(rows.lastArrived);
+        long id = findOrCreate(sql, rows.key, messages.get(0));
         for (Segment other : Segment.during(sql, new TimeRange(first, last.plusMillis(1)))) {
             if (other.id() != id) {
                 delete(
