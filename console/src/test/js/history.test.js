@@ -9,7 +9,7 @@ const { h } = await import('#page/dom.js');
 const { eventRow } = await import('#page/events.js');
 const { fetchTrack, indexAt, linesOf } = await import('#page/fixes.js');
 const { formatRange, parseRange, rangeAround, rangePicker, shifted } = await import('#page/range.js');
-const { filterFor, recordingNotices } = await import('#page/recording.js');
+const { filterFor, recordingNotices, withStoredRules } = await import('#page/recording.js');
 const { book } = await import('#page/rulebook.js');
 const { columnsOf, measuresOf, narrowed, totalOf } = await import('#page/series.js');
 const { state } = await import('#page/state.js');
@@ -126,15 +126,29 @@ describe('recording.js', () => {
         assert.match(notice({ rules: [] }), /Record fleet\/#$/);
         book.status = { file: 'rules.yaml' };
         assert.match(notice({ rules: [] }), /to the file rules.yaml/);
+        book.status = null;
+    });
+
+    it('should wait for a rule that is new to the recorder, and ignore a rule for other topics', async (test) => {
+        session.permissions = { administer: true };
+        const answers = {
+            'api/rules': { history: { fleet: { topic: 'fleet/#' } } },
+            'api/rules/status': { version: 1 },
+        };
+        test.mock.method(globalThis, 'fetch', async (url) => Response.json(answers[url]));
+        const checked = async (rules, topic) =>
+            notice((await withStoredRules({ recording: { ...CURRENT, rules }, topics: [topic] })).recording);
+        assert.match(await checked([], 'fleet/7'), /^Not complete yet/);
+        assert.match(await checked(['fleet'], 'meters/1'), /^Not recorded/);
+        assert.match(await checked(['fleet'], 'fleet/7'), /^No positions/);
     });
 
     it('should say why an answer is empty or incomplete', () => {
         assert.match(notice({ until: null, lagSeconds: null }), /^Not complete yet/);
         assert.match(notice({ lagSeconds: 600 }, true), /^Not complete yet.*12:00:00/);
         assert.match(notice(gap('00:00', '24:00')), /was not recorded/);
-        assert.match(notice(gap('00:00', '24:00'), true), /^Only replayed/);
-        assert.match(notice(gap('00:00', '09:00'), true), /not recorded before 09:00:00/);
-        assert.match(notice(gap('08:00', '09:00')), /not recorded from 08:00:00 to 09:00:00/);
+        assert.match(notice(gap('00:00', '09:00'), true), /^Not recorded before 09:00:00/);
+        assert.match(notice(gap('08:00', '09:00')), /^No positions.*Not recorded from 08:00:00 to 09:00:00/);
         assert.equal(notice({}, true), '');
     });
 });

@@ -4,8 +4,9 @@
 import { get, session, settled } from './api.js';
 import { h, patch } from './dom.js';
 import { eventRow } from './events.js';
-import { readingsOf, record } from './readings.js';
-import { thingsInView } from './things.js';
+import { readingsOf, record, removeReadings } from './readings.js';
+import { state } from './state.js';
+import { things, thingsInView } from './things.js';
 import { age, clock, moment } from './time.js';
 import { messageOf, number } from './values.js';
 
@@ -25,7 +26,11 @@ const MAX_EVENTS = 5;
 export async function stateOf(id) {
     if (!session.permissions.readState) return null;
     const [first] = (await get('state', { prefix: id, limit: 1 })).features;
-    if (first?.id !== id) return null;
+    if (first?.id !== id) {
+        // The card of a forgotten entity must not show its old values.
+        if (!things.live.has(id) && !state.live) removeReadings(id);
+        return null;
+    }
     record(id, first.properties.payloads ?? [], first.properties.lastHeard);
     return first;
 }
@@ -122,7 +127,7 @@ const readingSection = ([topic, { time, fields }]) =>
 
 /**
  * Creates the updating parts of an entity's card. `refresh` queries the server, updates `element`, and returns the
- * entity's latest state, if any. `refreshEvents` updates `eventList`. The two are separate, because the events come from
+ * entity's latest state, if any. `refreshEvents` updates `eventList`. They are separate, because the events come from
  * the history database, whose failure must not delay the latest state.
  *
  * @param {string} id

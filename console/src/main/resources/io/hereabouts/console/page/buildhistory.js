@@ -24,7 +24,7 @@ let payloads = [];
 
 const chart = fieldChart(() => section.reload());
 const section = historySection(h('h2', 'History'), {
-    elements: [chart.element, h('p.hint', 'The mean, minimum and maximum over the whole neighborhood.')],
+    elements: [chart.element, h('p.hint', 'The chart covers all members of the neighborhood.')],
     newest,
     load,
     clear: chart.clear,

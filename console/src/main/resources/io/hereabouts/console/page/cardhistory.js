@@ -105,6 +105,8 @@ async function load(range, signal) {
         return loadSite(entity, range, signal);
     }
     const { fixes, recording } = await track.load(id, range, signal);
+    const isFixed = entity?.geometry && new Set(fixes.map(({ position }) => `${position}`)).size === 1;
+    if (isFixed) track.clear();
     if (mayReveal) track.reveal();
     mayReveal &&= !fixes.length;
 
@@ -113,8 +115,8 @@ async function load(range, signal) {
     const charted = measures.size ? await chart.load({ entity: id }, measures, range, signal) : null;
     if (!measures.size) chart.clear(true);
 
-    const isVehicle = fixes.length > 0 || known?.fixTime !== null;
-    const actions = { open: opener(range), seek: fixes.length ? track.seek : undefined };
+    const isVehicle = !isFixed && (fixes.length > 0 || known?.fixTime !== null);
+    const actions = { open: opener(range), seek: track.element.hidden ? undefined : track.seek };
     const visited = await loadVisits(isVehicle ? 'entity' : 'geofence', id, range, actions, signal);
     signal.throwIfAborted();
     patch(visits, (isVehicle || visited.visits.length > 0) && visited.content);

@@ -118,21 +118,23 @@ export function fieldChart(changed, clicked) {
     /** The label that the user has chosen. It also applies to the next entity that has such a field. */
     let chosen = '';
     const plot = createPlot(figure, describe);
+    // On a touch screen, `:hover` persists after a tap.
+    const isPointedAt = () => matchMedia('(hover: hover)').matches && plot.over.matches(':hover');
 
     /** @param {number | null} time */
     function describe(time) {
-        if (!series.length) return patch(caption, 'no values recorded');
-        const step = series.find((each) => Date.parse(each.time) === time);
+        if (!series.length) return patch(caption, typed.hidden || typed.value ? 'no values recorded' : 'type its name');
+        const step = isPointedAt() ? series.find((each) => Date.parse(each.time) === time) : undefined;
         const { mean, min, max } = step ?? totalOf(series);
-        if (step) patch(caption, h('b', number(mean)), ` at ${shortClock(step.time, shownRange)}`);
+        if (step)
+            patch(caption, step.count > 1 && 'mean ', h('b', number(mean)), ` at ${shortClock(step.time, shownRange)}`);
         else patch(caption, 'mean ', h('b', number(mean)), `, ${number(min)} to ${number(max)}`);
     }
 
     /** @param {number | null} time the time of the vertical line, or null for no line */
     function mark(time) {
         marked = time;
-        if (!plot.over.matches(':hover'))
-            plot.setCursor({ left: time == null ? -10 : plot.valToPos(time, 'x'), top: 0 });
+        if (!isPointedAt()) plot.setCursor({ left: time == null ? -10 : plot.valToPos(time, 'x'), top: 0 });
     }
 
     /**
@@ -173,7 +175,7 @@ export function fieldChart(changed, clicked) {
         signal.throwIfAborted();
         [series, shownRange] = [fine?.series ?? [], range];
         element.hidden = !series.length && whole?.recording.rules.length === 0 && !element.matches(':focus-within');
-        caption.hidden = !measure;
+        caption.hidden = false;
         figure.hidden = links.hidden = !series.length;
         const last = series.slice(-10).map(({ mean }) => number(mean));
         figure.ariaLabel = `Chart of ${measure?.field}. The last values are ${last.join(', ')}.`;

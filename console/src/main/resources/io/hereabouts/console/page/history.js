@@ -1,11 +1,10 @@
 // The frame that the history of a card and the history of a neighborhood share: the time range, the notices about
 // recording, and the requests that keep the content up to date.
 
-import { latest, session, settled } from './api.js';
+import { latest, session } from './api.js';
 import { button, h, patch } from './dom.js';
 import { formatRange, parseRange, rangeAround, rangePicker } from './range.js';
-import { isBehind, recordingNotices } from './recording.js';
-import { book, loadRules } from './rulebook.js';
+import { isBehind, recordingNotices, withStoredRules } from './recording.js';
 import { rulesSaved } from './signals.js';
 import { replace, state, watch } from './state.js';
 import { now } from './time.js';
@@ -24,7 +23,7 @@ import { now } from './time.js';
  */
 
 const MIN_PAUSE_MILLIS = 2000;
-const MAX_PAUSE_MILLIS = 60_000;
+const MAX_PAUSE_MILLIS = 30_000;
 
 /** The pause after a refresh is this many times as long as the refresh, to keep the load on the database low. */
 const PAUSE_FACTOR = 10;
@@ -90,12 +89,10 @@ export function historySection(title, content) {
         signal.throwIfAborted();
         newest = time;
         const range = currentRange();
-        const coverage = await content.load(range, signal);
-        const isUnrecorded = coverage?.recording.rules.length === 0;
-        if (isUnrecorded && session.permissions.administer && !book.status) await settled(loadRules());
+        const coverage = await withStoredRules(await content.load(range, signal));
         signal.throwIfAborted();
         patch(notices, coverage && recordingNotices(coverage, range));
-        const isWaiting = coverage && !isUnrecorded && isBehind(coverage.recording);
+        const isWaiting = coverage?.recording.rules.length && isBehind(coverage.recording);
         finish((performance.now() - begin) * (isWaiting ? 2 : PAUSE_FACTOR));
     }
 

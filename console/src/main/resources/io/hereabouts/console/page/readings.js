@@ -94,11 +94,14 @@ export function record(id, payloads, lastHeard) {
     }
     while (topics.size > MAX_TOPICS) topics.delete(required(topics.keys().next().value));
     storedValues += valuesIn(topics);
-    while (entities.size > MAX_ENTITIES || storedValues > MAX_VALUES) {
-        const [[oldest, itsTopics]] = entities;
-        storedValues -= valuesIn(itsTopics);
-        entities.delete(oldest);
-    }
+    while (entities.size > MAX_ENTITIES || storedValues > MAX_VALUES)
+        removeReadings(required(entities.keys().next().value));
+}
+
+/** @param {string} id */
+export function removeReadings(id) {
+    storedValues -= valuesIn(readingsOf(id));
+    entities.delete(id);
 }
 
 /**

@@ -1,11 +1,12 @@
 // Says what the recorder has not stored, so that "not recorded" never looks like "nothing happened", and offers the
 // history rule that is missing.
 
-import { session } from './api.js';
+import { session, settled } from './api.js';
 import { button, h } from './dom.js';
-import { book, isEditable } from './rulebook.js';
+import { book, isEditable, loadRules } from './rulebook.js';
 import { editRule } from './ruledialog.js';
 import { FORMS } from './ruleforms.js';
+import { historyRulesFor } from './ruleset.js';
 import { clock, now, shortClock } from './time.js';
 
 /** @import { Recording } from '#api' */
@@ -19,6 +20,7 @@ import { clock, now, shortClock } from './time.js';
  */
 
 const MAX_LAG_SECONDS = 15;
+const NEVER = 'This time range was not recorded, or has expired.';
 
 /** @param {Recording} recording */
 export const isBehind = ({ lagSeconds }) => lagSeconds == null || lagSeconds > MAX_LAG_SECONDS;
@@ -38,17 +40,35 @@ export function filterFor(topics) {
  *
  * @param {Recording} recording
  * @param {Range} range
- * @param {boolean} hasData whether the answer has rows, which a replay can also have put into such a part
  */
-export const gapsIn = ({ notRecorded }, range, hasData) =>
+const gapsIn = ({ notRecorded }, range) =>
     notRecorded.map((gap) => {
         const [from, to] = [gap.from, gap.to].map((time) => shortClock(time, range));
         const isFirst = Date.parse(gap.from) <= range.from;
         const isLast = Date.parse(gap.to) >= Math.min(range.to, now() - 1000 * MAX_LAG_SECONDS);
-        if (isFirst && isLast && hasData) return 'Only replayed messages are recorded for this time range.';
-        if (isFirst && isLast) return 'This time range was not recorded, or has expired.';
-        return `Live messages were not recorded ${isFirst ? `before ${to}` : isLast ? `after ${from}` : `from ${from} to ${to}`}.`;
+        if (isFirst && isLast) return NEVER;
+        return `Not recorded ${isFirst ? `before ${to}` : isLast ? `after ${from}` : `from ${from} to ${to}`}.`;
     });
+
+/**
+ * Compares an empty answer with the stored rules, if the user may read them. The answer omits a new rule until the
+ * recorder has begun with it. For a neighborhood, it also names the rules that cover none of the members.
+ *
+ * @param {Coverage | null} coverage
+ * @returns {Promise<Coverage | null>}
+ */
+export async function withStoredRules(coverage) {
+    if (!coverage || !session.permissions.administer) return coverage;
+    const { recording, hasData, topics } = coverage;
+    const isRecorded = recording.rules.length > 0;
+    if (hasData && isRecorded) return coverage;
+    const stored = () => historyRulesFor(book.rules, topics);
+    const agrees = () => Boolean(stored().length) === isRecorded;
+    if (book.status && agrees()) return coverage;
+    const { error } = await settled(loadRules());
+    if (error || agrees()) return coverage;
+    return { ...coverage, recording: { ...recording, rules: stored(), until: null, lagSeconds: null } };
+}
 
 /** @param {string[]} topics */
 function offer(topics) {
@@ -73,7 +93,8 @@ export function recordingNotices({ recording, hasData, topics }, range) {
             h(
                 'p',
                 h('b', hasData ? 'No longer recorded. ' : 'Not recorded. '),
-                'Positions and values are kept only by a history rule. A new rule also records the messages that Kafka still has.',
+                'Positions and values are kept only by a history rule. ',
+                'A new rule also records the messages that Kafka still has.',
             ),
             offer(topics),
         );
@@ -89,11 +110,10 @@ export function recordingNotices({ recording, hasData, topics }, range) {
             ),
             h('progress', { ariaLabel: 'Recording' }),
         );
-    const gaps = gapsIn(recording, range, hasData);
-    if (!gaps.length && !hasData)
-        return h(
-            'p.hint',
-            `The history rules (${recording.rules.join(', ')}) have recorded nothing to show for this time range.`,
-        );
-    return h(hasData ? 'p.hint' : 'p.warning', gaps.length > 0 && gaps.join(' '));
+    const gaps = gapsIn(recording, range);
+    if (gaps.includes(NEVER) && !hasData) return h('p.warning', NEVER);
+    const sentences = hasData
+        ? gaps
+        : [`No positions or values were found (history rules: ${recording.rules.join(', ')}).`, ...gaps];
+    return h('p.hint', sentences.length > 0 && sentences.join(' '));
 }

@@ -211,6 +211,21 @@ function matches(filter, topic) {
 }
 
 /**
+ * Returns the names of the history rules that record one of some topic names, or of all if no topic name is known.
+ *
+ * @param {Rule[]} rules
+ * @param {string[]} topics
+ */
+export function historyRulesFor(rules, topics) {
+    /** @param {Keys} keys */
+    const covers = (keys) =>
+        topics.some((topic) => matches((textAt(keys, 'topic') || '#').split('/'), topic.split('/')));
+    return rules
+        .filter(({ key, keys }) => key === 'history' && (!topics.length || covers(keys)))
+        .map(({ name }) => name);
+}
+
+/**
  * Returns whether a rule has caused an event or, for a webhook, whether it sends the event.
  *
  * @param {Rule} rule

@@ -63,7 +63,7 @@ const csvButton = (id, list, query, range) =>
 /** @param {Visits} answer */
 function noticeOf({ visits, recording }) {
     if (isBehind(recording)) return h('p.warning', 'Visits may be missing, because the recorder is behind.');
-    return !visits.length && h('p.hint', 'No visits are recorded. Only sites with a rule for arrivals have visits.');
+    return !visits.length && h('p.hint', 'No visits are recorded. Visits need a rule for arrivals at sites.');
 }
 
 /**
@@ -97,7 +97,7 @@ export async function loadVisits(role, id, range, { open, seek }, signal) {
         ];
     });
     const heading = { title: 'Visits', download: csvButton(id, 'visits', query, range), isCut: answer.next != null };
-    const columns = [role === 'entity' ? 'Site' : 'Entity', 'Arrived', 'Left', 'Stayed'];
+    const columns = [role === 'entity' ? 'Where' : 'Who', 'Arrived', 'Left', 'Stayed'];
     return { ...answer, content: [rows.length > 0 && table(heading, columns, rows), noticeOf(answer)] };
 }
 
@@ -124,5 +124,5 @@ export async function loadPresence({ id, geometry }, range, open, signal) {
         ]);
     const title = isArea ? 'Who was here' : `Who was within ${DISTANCE} m`;
     const heading = { title, download: csvButton(id, 'entities', query, range), isCut: answer.next != null };
-    return { ...answer, content: rows.length > 0 && table(heading, ['Entity', 'First', 'Last', 'Fixes'], rows) };
+    return { ...answer, content: rows.length > 0 && table(heading, ['Who', 'First', 'Last', 'Fixes'], rows) };
 }

@@ -26,6 +26,7 @@ import io.hereabouts.testkit.process.ParentProcess;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -209,6 +210,8 @@ class ConsolePageIT {
         browser.sees(0.015, -0.0043, LOWEST);
 
         browser.click(0.015, 0.005);
+        // The card grows while it loads, which would move its buttons away from under a click.
+        browser.sees("#inspector", "Last heard", "Not recorded");
         browser.press("#inspector", "Test a message");
         browser.press("#inspector", "Why not?");
         browser.sees("#inspector .verdict.bad", "sensor/far is ", "from the", "the limit is");
@@ -489,7 +492,7 @@ class ConsolePageIT {
         openAs("admin", "Now");
         browser.press("#now-list", "truck/9");
         browser.sees("#inspector .event", "exit", "21 Mar 2017", "08:25:00");
-        browser.sees("#inspector .history", "Not recorded");
+        browser.sees("#inspector", "Follow", "Not recorded");
         browser.press("#inspector", "Record trips/#");
         browser.press("dialog.sheet", "Save");
         browser.sees("#inspector .track", "08:00:00", "17:00:00");
@@ -508,7 +511,12 @@ class ConsolePageIT {
         browser.press("#inspector .visits", "zone/1");
         browser.sees("#inspector .visits", "truck/9", "20 min");
 
-        browser.press("#inspector .visits", "truck/9");
+        String inZone = "{\"neighborhood\":{\"stages\":[{\"references\":[\"zone/1\"],\"moving\":true}]}}";
+        browser.follow(url + "#view=build&range=2017-03-20/2017-03-23&json=" + URLEncoder.encode(inZone, UTF_8));
+        browser.sees("aside .history", "mean 2.5, 0 to 5");
+
+        browser.follow(url + "#entity=truck/9&range=2017-03-20/2017-03-23");
+        browser.sees("#inspector", "Follow", "Track", "20 min", "Recent events");
         browser.press("#inspector", "Forget");
         browser.press("dialog.question", "Also erase");
         browser.press("dialog.question", "Forget");
