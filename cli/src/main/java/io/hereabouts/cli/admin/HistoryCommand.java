@@ -137,7 +137,7 @@ public final class HistoryCommand {
                 description = "length of a step, such as 5m or 1h, or in seconds; the default gives at most 300 steps")
         private @Nullable String step;
 
-        @Option(names = "--topic", paramLabel = "TOPIC", description = "only messages with exactly this topic name")
+        @Option(names = "--topic", paramLabel = "FILTER", description = "only messages that match this topic filter")
         private @Nullable String topic;
 
         @Override

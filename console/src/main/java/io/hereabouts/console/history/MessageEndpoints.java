@@ -20,6 +20,7 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.StageArea;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -128,8 +129,7 @@ final class MessageEndpoints {
     void seriesOfEntity(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
         EntityId entity = Request.required("entity", parameters.id("entity"));
         String field = Request.required("field", parameters.text("field"));
-        MessageSelection messages =
-                new MessageSelection(parameters.range(), List.of(entity), null, parameters.text("topic"));
+        MessageSelection messages = new MessageSelection(parameters.range(), List.of(entity), null, topic(parameters));
         Pages series = series(messages, field, parameters.step(), answer);
         answer.warnIfEmpty(() -> misspellings
                 .ofEntity(request, "entity", entity)
@@ -153,7 +153,7 @@ final class MessageEndpoints {
                 .movingStage()
                 .map(stage -> new StageArea(stage.where(), stage.match(), resolution.movingReferences()))
                 .orElse(null);
-        MessageSelection messages = new MessageSelection(parameters.range(), members, area, parameters.text("topic"));
+        MessageSelection messages = new MessageSelection(parameters.range(), members, area, topic(parameters));
         answer.warnIfEmpty(() -> Optional.of(
                 members != null && members.isEmpty()
                         ? "the neighborhood has no entities"
@@ -170,14 +170,19 @@ final class MessageEndpoints {
                 null);
     }
 
+    private static @Nullable TopicFilter topic(HistoryParameters parameters) {
+        return parameters.read("topic", TopicFilter::parse).orElse(null);
+    }
+
     private Coverage coverage(@Nullable EntityId entity, HistoryParameters parameters) throws HistoryException {
-        String topic = parameters.text("topic");
+        TopicFilter topic = topic(parameters);
         List<String> topics = List.of();
-        if (topic != null) {
-            topics = List.of(topic);
+        if (topic != null && topic.value().matches("[^+#]*")) {
+            topics = List.of(topic.value());
         } else if (entity != null) {
             topics = state.lastPayloads(entity).stream()
                     .map(StatePayload::getTopic)
+                    .filter(name -> topic == null || topic.matches(name))
                     .toList();
         }
         return history.messageCoverage(entity, topics, parameters.range(), parameters.now());

@@ -1,6 +1,7 @@
 package io.hereabouts.history;
 
 import io.hereabouts.history.Change.Event;
+import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.model.geofence.Location;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -34,7 +35,10 @@ final class EventTables {
                 INSERT INTO visits (entity, entered, geofence, collection, replayed, exited, arrived)
                 VALUES (?, ?, ?, ?, ?, ?, ?)
                 ON CONFLICT (entity, entered, geofence, collection, replayed)
-                DO UPDATE SET exited = excluded.exited, arrived = excluded.arrived""",
+                DO UPDATE SET exited = excluded.exited, arrived = excluded.arrived, entered = CASE
+                    WHEN NOT ? THEN visits.entered
+                    WHEN visits.arrived < excluded.exited THEN visits.arrived
+                    ELSE excluded.exited END""",
                 events.stream()
                         .filter(event ->
                                 List.of(ENTER, EXIT).contains(event.details().event()))
@@ -67,6 +71,10 @@ final class EventTables {
     private static List<?> visitRow(Event change) {
         RecordedEvent event = change.details();
         Instant exited = event.event().equals(EXIT) ? event.time() : null;
+        // If the device has set its clock during the visit, the arrival of the enter event is the better start.
+        boolean hasClockJumped = !event.replayed()
+                && event.since() != null
+                && event.since().plusMillis(FixOrder.MAX_JUMP).isBefore(event.time());
         return Arrays.<@Nullable Object>asList(
                 event.entity(),
                 event.since(),
@@ -74,7 +82,8 @@ final class EventTables {
                 event.rule(),
                 event.replayed(),
                 exited,
-                change.arrived());
+                change.arrived(),
+                hasClockJumped);
     }
 
     /**

@@ -114,7 +114,7 @@ public final class HistoryDatabase implements AutoCloseable {
                 T result = work.run(sql);
                 dialect.commit(sql);
                 return result;
-            } catch (SQLException | RuntimeException e) {
+            } catch (SQLException | RuntimeException | Error e) {
                 rollBack(pool, sql);
                 throw e;
             }

@@ -4,6 +4,8 @@ import com.google.common.collect.Lists;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.topic.TopicFilter;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,10 +16,9 @@ import org.locationtech.jts.geom.Envelope;
  * The conditions that select recorded messages. A condition that is null selects all messages. Immutable.
  *
  * @param area the area in which a message was published
- * @param topic an exact topic name
  */
 public record MessageSelection(
-        TimeRange range, @Nullable List<EntityId> entities, @Nullable Area area, @Nullable String topic) {
+        TimeRange range, @Nullable List<EntityId> entities, @Nullable Area area, @Nullable TopicFilter topic) {
 
     private static final int ENTITIES_PER_QUERY = 1_000;
 
@@ -28,8 +29,7 @@ public record MessageSelection(
      * @param column an expression that the visitor finds in column 2 of each row; the event time is in column 1
      */
     void scan(Sql sql, String column, Sql.RowVisitor visitor) throws SQLException {
-        Sql.RowVisitor exact = row ->
-                (area != null && !area.covers(new Location(row.getDouble(3), row.getDouble(4)))) || visitor.visit(row);
+        Sql.RowVisitor exact = row -> !isSelected(row) || visitor.visit(row);
         for (Segment segment : Segment.during(sql, range)) {
             if (entities == null) {
                 sql.scan(candidates(segment, column).where(sql.dialect().anyEntity(segment.table())), exact);
@@ -42,10 +42,14 @@ public record MessageSelection(
         }
     }
 
+    private boolean isSelected(ResultSet candidate) throws SQLException {
+        return (topic == null || topic.matches(candidate.getString(5)))
+                && (area == null || area.covers(new Location(candidate.getDouble(3), candidate.getDouble(4))));
+    }
+
     private Select candidates(Segment segment, String column) {
-        Select query = new Select("time, " + column + ", lon, lat", segment.table())
-                .during(range)
-                .whereGiven("topic = ?", topic);
+        Select query = new Select("time, " + column + ", lon, lat" + (topic == null ? "" : ", topic"), segment.table())
+                .during(range);
         if (area == null) {
             return query;
         }

@@ -159,7 +159,9 @@ abstract class HistoryContract {
                 .forEach((hour, all) ->
                         hours.add(new Step(hour, all.getCount(), all.getAverage(), all.getMin(), all.getMax())));
         assertThat(queries.series(
-                        new MessageSelection(range, members, circle, "fleet/a"), "speed", Duration.ofHours(1)))
+                        new MessageSelection(range, members, circle, TopicFilter.parse("+/a")),
+                        "speed",
+                        Duration.ofHours(1)))
                 .hasSize(3)
                 .isEqualTo(hours);
     }
@@ -273,6 +275,18 @@ abstract class HistoryContract {
         Recorder.deleteExpired(database, day(5));
         assertThat(events(null)).isEmpty();
         assertThat(visits(TimeRange.ALL)).extracting(Visit::geofence).containsExactly("site/2");
+    }
+
+    @Test
+    void shouldBeginAVisitAtItsArrivalIfTheDeviceHasSetItsClockMeanwhile() throws Exception {
+        new Partition()
+                .add(day(0), VAN, event(EVENTS, "enter", "site/1", Instant.EPOCH, Instant.EPOCH, ""))
+                .add(day(1), VAN, event(EVENTS, "exit", "site/1", Instant.EPOCH, day(1), ""))
+                .recordWith(ALL_EVENTS);
+
+        assertThat(visits(TimeRange.ALL))
+                .extracting(Visit::entered, Visit::left)
+                .containsExactly(tuple(day(0), day(1)));
     }
 
     @Test

@@ -12,7 +12,7 @@ public final class FixOrder {
     public static final long MAX_AHEAD = Duration.ofMinutes(5).toMillis();
 
     /** The longest plausible time between two fixes of a device, in milliseconds. A longer one means a wrong clock. */
-    static final long MAX_JUMP = Duration.ofDays(365).toMillis();
+    public static final long MAX_JUMP = Duration.ofDays(365).toMillis();
 
     private FixOrder() {}
 
