@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonPayloads {
 
     private static final int MAX_DEPTH = 64;
+    private static final String FIRST_CHARACTERS = "{[\"-0123456789tfn \t\r\n";
 
     /** Larger numbers are ignored, because their sum could overflow. Devices send them to mean "no value". */
     private static final double MAX_MAGNITUDE = 1e200;
@@ -37,6 +38,10 @@ final class JsonPayloads {
      * single row that cannot be converted would make queries of the views fail.
      */
     static @Nullable String textOf(byte[] payload) {
+        // A parser is expensive to create and to fail, and most other payloads differ from JSON in their first byte.
+        if (payload.length == 0 || FIRST_CHARACTERS.indexOf(payload[0]) < 0) {
+            return null;
+        }
         String text = new String(payload, UTF_8);
         if (text.indexOf('\uFFFD') >= 0 && !Arrays.equals(text.getBytes(UTF_8), payload)) {
             return null;

@@ -104,8 +104,12 @@ final class SqliteDialect implements Dialect {
         File disk = file.toFile();
         // Some network file systems report no size at all.
         if (disk.getTotalSpace() > 0) {
-            long available = disk.getUsableSpace() - Math.min(MAX_RESERVED_BYTES, disk.getTotalSpace() / 20);
+            long reserved = Math.min(MAX_RESERVED_BYTES, disk.getTotalSpace() / 20);
+            long available = disk.getUsableSpace() - reserved;
             sql.update("PRAGMA max_page_count = " + Math.max(1, (disk.length() + available) / PAGE_BYTES));
+            // Each batch changes the same pages of an index, so fewer pages are copied from a longer write-ahead log.
+            sql.update("PRAGMA wal_autocheckpoint = "
+                    + Math.max(1, Math.min(WRITE_CACHE_BYTES, reserved / 4) / PAGE_BYTES));
         }
         sql.update("BEGIN IMMEDIATE");
     }
