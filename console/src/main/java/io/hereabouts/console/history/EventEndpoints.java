@@ -40,6 +40,7 @@ final class EventEndpoints {
     private static final int MAX_PER_RULE = 1_000;
 
     private final HistoryQueries history;
+    private final LatestState state;
     private final WorldModel world;
     private final Misspellings misspellings;
 
@@ -54,6 +55,7 @@ final class EventEndpoints {
 
     EventEndpoints(HistoryQueries history, LatestState state, WorldModel world) {
         this.history = history;
+        this.state = state;
         this.world = world;
         this.misspellings = new Misspellings(state, world);
     }
@@ -63,6 +65,7 @@ final class EventEndpoints {
                 parameters.range(), parameters.id("entity"), parameters.id("geofence"), parameters.text("collection"));
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", visits.entity()));
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "geofence", visits.geofence()));
+        state.missingEvents().ifPresent(answer::warn);
         answer.send(history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
             Page<Visit> page = history.visits(visits, Pages.cursor(after), limit);
             Map<String, String> names = names(page.items().stream().map(Visit::geofence), request, answer);
@@ -101,6 +104,7 @@ final class EventEndpoints {
         TimeRange expected = new TimeRange(parameters.now(), parameters.now());
         if (parameters.time("from").filter(parameters.now()::isAfter).isPresent()) {
             expected = parameters.range();
+            state.missingEvents().ifPresent(answer::warn);
             answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", events.entity()));
         }
         answer.send(history.eventCoverage(expected, parameters.now()), (after, limit) -> {

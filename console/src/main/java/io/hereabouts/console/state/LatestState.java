@@ -56,6 +56,9 @@ public final class LatestState implements EntityStates, AutoCloseable {
     /** The payloads may occupy the maximum heap size divided by this number. */
     private static final int HEAP_DIVISOR = 8;
 
+    /** The uncommitted publications that busy trackers can have although they keep up. */
+    private static final long MAX_NORMAL_LAG = 100_000;
+
     private static final String NO_TRACKER =
             "no tracker is running, so the state is not updated; start one with 'hereabouts tracker'";
     private static final String NO_WORLD = "categories and fixed places may be missing or outdated: ";
@@ -216,6 +219,16 @@ public final class LatestState implements EntityStates, AutoCloseable {
                                     + follower.lag() + " records to go; try again later"));
         }
         return behind(warnings);
+    }
+
+    /** Returns a warning if the trackers are stopped or far behind, so that recent events do not exist yet. */
+    public Optional<String> missingEvents() throws InterruptedException {
+        return trackers.status()
+                .filter(status -> !status.areRunning() || status.lag() > MAX_NORMAL_LAG)
+                .map(status -> "recent events and visits may be missing, because "
+                        + (status.areRunning()
+                                ? "the trackers are " + status.lag() + " publications behind"
+                                : "no tracker is running"));
     }
 
     private ObjectNode behind(List<String> warnings) throws InterruptedException {

@@ -103,7 +103,7 @@ class StateApiIT {
                   state: {password: '%1$s', roles: [state]}
                   world: {password: '%1$s', roles: [world]}
                 roles:
-                  all: {permissions: [read-state, read-world, administer]}
+                  all: {permissions: [read-state, read-world, read-history, administer]}
                   state: {permissions: [read-state]}
                   world: {permissions: [read-world], subscribe: [{topics: '#'}]}
                 """
@@ -224,6 +224,7 @@ class StateApiIT {
                         () -> assertThat(admin.expect(200, "GET", "state", "").path("behind"))
                                 .hasToString("{\"tracker\":\"stopped\",\"records\":7}"));
         assertThat(admin.expect(404, "GET", "state/bus%2F9", "").toString()).contains("no tracker is running");
+        assertThat(admin.expect(200, "GET", "history/visits", "").toString()).contains("no tracker is running");
         assertThatThrownBy(() -> command("--forget", "--prefix", "")).hasMessageContaining("--all");
     }
 
