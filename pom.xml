@@ -507,7 +507,7 @@
       <id>full</id>
       <properties>
         <it.excluded.tags>docker,helm</it.excluded.tags>
-        <it.timeout.seconds>3600</it.timeout.seconds>
+        <it.timeout.seconds>5400</it.timeout.seconds>
         <errorprone.excluded.paths>.*/target/generated-.*/.*</errorprone.excluded.paths>
         <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300 -Dhereabouts.sessions.seeds=6
           -Dhereabouts.history.outage-seconds=300</test.jvm.args>

@@ -701,7 +701,9 @@ class HttpApiIT {
       no-read-state: {permissions: [read-world, write-world, administer, read-history]}
       no-read-history: {permissions: [read-world, write-world, read-state, administer]}
       no-administer: {permissions: [read-world, write-world, read-state, read-history]}
-      administer: {permissions: [administer, read-state, read-history], subscribe: [{topics: 'open/#', geofences: true}]}
+      administer:
+        permissions: [administer, read-state, read-history]
+        subscribe: [{topics: 'open/#', geofences: true}]
       none: {permissions: [write-world]}
       read: {permissions: [read-world], subscribe: [{topics: 'open/#'}]}
       write:
