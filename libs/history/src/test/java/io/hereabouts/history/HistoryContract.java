@@ -178,9 +178,8 @@ abstract class HistoryContract {
 
     @Test
     void shouldRecordNoMessageWithAGeofenceAndDateAMessageFromTheFutureByItsArrival() throws Exception {
-        Publication fenced = Publication.newBuilder(fix("fleet/7", NOON, 1, "1"))
-                .setGeofence("AROUND (5)")
-                .build();
+        Publication fenced = fix("fleet/7", NOON, 1, "1");
+        fenced.put("geofence", "AROUND (5)");
         new Partition()
                 .add(NOON, VAN, fenced)
                 .add(NOON, VAN, fix("other", NOON, 1, "2"))

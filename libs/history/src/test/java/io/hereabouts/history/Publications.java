@@ -33,12 +33,11 @@ final class Publications {
                 .build();
     }
 
-    /** Returns a copy that is marked as replayed. An empty edge means a replay directly to Kafka. */
-    static Publication replayed(Publication live, String edge) {
-        return Publication.newBuilder(live)
-                .setEdge(edge)
-                .setUserProperties(List.of(ReplayedProperty.mark(NAMES)))
-                .build();
+    /** Marks a publication as replayed, and returns it. An empty edge means a replay directly to Kafka. */
+    static Publication replayed(Publication publication, String edge) {
+        publication.put("edge", edge);
+        publication.put("userProperties", List.of(ReplayedProperty.mark(NAMES)));
+        return publication;
     }
 
     /** Returns an event of the collection {@code sites}, with further members such as {@code , "replayed": true}. */
