@@ -146,7 +146,7 @@ class ConsoleTest {
                 .contains(READABLE, "Allow-Headers: Authorization");
         assertThat(send("GET " + path, LOCAL, ALLOWED, "Accept-Encoding: gzip"))
                 .startsWith("HTTP/1.1 200")
-                .contains(READABLE, "Vary: Origin", "ETag, Link")
+                .contains(READABLE, "Vary: Origin", "ETag,", "Link,")
                 .doesNotContain("Allow-Credentials");
     }
 
