@@ -135,8 +135,8 @@ class CommandsIT {
         CommandResult preview = kafka("topics", "expand", "--partitions", "13", "--dry-run");
         assertThat(preview.code()).as(preview.err()).isZero();
         assertThat(preview.out())
-                .contains("now: generation 1 (12 partitions)", "would wait for: edge edge-", "publications", "  4. ")
-                .doesNotContain("  5. ");
+                .contains("now: generation 1 (12 partitions)", "would wait for: edge edge-", "publications", "  5. ")
+                .doesNotContain("  6. ");
 
         assertUsage(kafka("topics", "expand"), "expected either --partitions or --abort");
         assertUsage(
