@@ -523,6 +523,8 @@ class ConsolePageIT {
         browser.sees("#inspector:empty");
         browser.back();
         browser.sees("#inspector .visits", "No visits");
+        // If the truck's state is already gone, its card looks for the truck in the world model.
+        assertThat(browser.errors()).allMatch(error -> error.contains("api/entities/truck") && error.contains("404"));
     }
 
     /** Replays a truck that stays in the zone for 20 minutes. The times are local, as those in the browser are. */
