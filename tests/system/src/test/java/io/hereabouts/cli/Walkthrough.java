@@ -73,6 +73,7 @@ final class Walkthrough implements AutoCloseable {
     private final Map<ShellCommand, Integer> linesShown = new HashMap<>();
 
     private int position;
+    private boolean hasComparedQuery;
     private String lastLine = "";
     private String lastOutput = "";
 
@@ -91,7 +92,9 @@ final class Walkthrough implements AutoCloseable {
 
     void followToEnd() throws Exception {
         follow(page.length());
-        assertThat(running).anyMatch(command -> finds(SUBSCRIBER, command.line()));
+        assertThat(hasComparedQuery || !subscribers().isEmpty())
+                .as("the page shows a result by a query or a subscriber")
+                .isTrue();
         stopAll();
     }
 
@@ -149,6 +152,7 @@ final class Walkthrough implements AutoCloseable {
         } else if (finds(STATE_QUERY, lastLine)) {
             await().atMost(OUTPUT_TIMEOUT)
                     .untilAsserted(() -> compare(lines(ShellCommand.run(lastLine, checkout, environment)), shown));
+            hasComparedQuery = true;
         } else {
             compare(lines(lastOutput), shown);
         }
