@@ -1,4 +1,4 @@
-# Runs Hereabouts as separate containers on one machine; see docs/guides/docker.md. You need Compose v2 or
+# Runs Hereabouts as separate containers on one machine; see docs/guides/installation.md. You need Compose v2 or
 # docker-compose 1.29.
 #
 # No service requires authentication, so all ports are bound to 127.0.0.1. The variable BIND_ADDRESS changes the address
@@ -191,7 +191,7 @@ services:
         condition: service_healthy
     restart: unless-stopped
 
-  # Prometheus and Grafana start only with --profile monitoring; see docs/guides/monitoring.md.
+  # Prometheus and Grafana start only with --profile monitoring; see docs/guides/operations.md.
   prometheus:
     image: prom/prometheus:v3.5.0
     profiles: ["monitoring"]

@@ -1,4 +1,4 @@
-# The guide to this chart is docs/guides/kubernetes.md in the repository and in the release archive of Hereabouts.
+# The guide to this chart is docs/guides/installation.md in the repository and in the release archive of Hereabouts.
 
 image:
   # The image that you have built from deploy/docker/Dockerfile. A published chart names the published image here.

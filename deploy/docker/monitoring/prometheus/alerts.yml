@@ -1,4 +1,4 @@
-# Alerting rules for one Hereabouts cluster; see docs/guides/monitoring.md. Tests: promtool test rules alerts.test.yml
+# Alerting rules for one Hereabouts cluster; see docs/guides/operations.md. Tests: promtool test rules alerts.test.yml
 groups:
   - name: hereabouts
     rules:

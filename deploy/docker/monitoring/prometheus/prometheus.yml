@@ -1,4 +1,4 @@
-# The Prometheus configuration of docker-compose.yml; see docs/guides/monitoring.md.
+# The Prometheus configuration of docker-compose.yml; see docs/guides/operations.md.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

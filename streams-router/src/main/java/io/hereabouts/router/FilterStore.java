@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A later Owner record of another store <i>fences</i> this store. The other task may have loaded the partition
  * without the records that follow, so this store must not report these records as applied. See
- * docs/design/owner-record.md. Only one stream thread at a time may use a store.
+ * docs/design/routing.md. Only one stream thread at a time may use a store.
  */
 final class FilterStore implements StateStore {
 

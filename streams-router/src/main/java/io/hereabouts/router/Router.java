@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * and writes deliveries for the edges. Routers with the same application id divide the partitions among themselves.
  *
  * <p>A router that has lost a partition without noticing it (a zombie) does no harm, because it is fenced as described
- * in docs/design/owner-record.md. Thread-safe.
+ * in docs/design/routing.md. Thread-safe.
  */
 public final class Router implements PerGeneration.Part {
 

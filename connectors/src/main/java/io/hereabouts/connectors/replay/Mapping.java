@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules that convert a row of a file, or a Kafka record, into a publication: its entity, topic name, event time,
- * location and payload. Users write a mapping in JSON, as described in {@code docs/reference/mappings.md}. Immutable.
+ * location and payload. Users write a mapping in JSON, as described in {@code docs/guides/replay.md}. Immutable.
  *
  * @param format the format of the files; null to determine it from each file's extension
  * @param fileColumns additional columns that are extracted from the file's name

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param files at least one CSV, NDJSON or GPX file, each optionally gzipped or zipped
  * @param window the range of event times to replay; other rows are skipped
  * @param sorted true if each file is already sorted by event time, so that the files can be merged without sorting
- * @param rejects the file to which invalid lines are written (see {@code docs/reference/mappings.md}); null for none
+ * @param rejects the file to which invalid lines are written (see {@code docs/guides/replay.md}); null for none
  * @param sortMemory the bytes of memory for sorting, at least 1 MiB; further rows are written to temporary files
  * @param temporary the directory for the temporary files
  * @param names the names of the user properties, with the prefix that the edges and trackers use

@@ -69,7 +69,7 @@ class RoamingSimulationTest {
 
             assertThat(run.holders()).containsExactly(run.current);
             assertThat(run.received).containsAll(last);
-            // With mft, a crash or a change of the tree can lose publications; see docs/design/overlay.md.
+            // With mft, a crash or a change of the tree can lose publications; see docs/design/field-edges.md.
             if (run.replicates) {
                 assertThat(run.received).containsAll(run.published);
             }

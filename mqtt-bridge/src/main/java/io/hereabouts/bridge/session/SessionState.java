@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * The state of one client id at one edge, from the edge's claim until the edge gives the client id up. The state
- * changes only by a {@link Transition}. See docs/design/sessions.md for the diagram.
+ * changes only by a {@link Transition}. See docs/design/edge.md for the diagram.
  */
 enum SessionState {
     /** The edge has claimed the client id, but has not yet read its claim back from Kafka. */

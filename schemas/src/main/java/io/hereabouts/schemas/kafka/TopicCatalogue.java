@@ -380,7 +380,7 @@ public record TopicCatalogue(
                 ? set
                         + " if the topic was created with that number; if partitions were added"
                         + " later, messages are misrouted, so recreate the topic"
-                        + " (docs/guides/disaster-recovery.md) and " + expand
+                        + " (docs/guides/operations.md) and " + expand
                 : wrong;
     }
 

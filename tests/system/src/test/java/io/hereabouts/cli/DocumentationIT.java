@@ -56,8 +56,8 @@ class DocumentationIT {
     @ValueSource(
             strings = {
                 "docs/tutorials/fleet.md",
-                "docs/getting-started.md",
-                "docs/guides/phones.md",
+                "docs/README.md",
+                "docs/guides/devices.md",
                 "docs/guides/history.md"
             })
     void shouldRunAsItStands(String page) throws Exception {

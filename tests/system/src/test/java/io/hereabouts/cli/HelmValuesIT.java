@@ -76,7 +76,7 @@ class HelmValuesIT {
 
     @Test
     void shouldAcceptTheValuesInTheGuide(@TempDir Path directory) throws IOException {
-        String guide = Files.readString(Chart.ROOT.resolve("docs/guides/kubernetes.md"));
+        String guide = Files.readString(Chart.ROOT.resolve("docs/guides/installation.md"));
         // Each example adds to the examples before it.
         List<String> options = new ArrayList<>();
         for (Matcher example =

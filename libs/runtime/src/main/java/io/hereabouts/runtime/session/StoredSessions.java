@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * claim wins.
  *
  * <p>The Kafka topic has one partition, so all readers see the claims in the same order and agree on the owner of each
- * session (see docs/design/sessions.md). Not thread-safe, unless a method says otherwise.
+ * session (see docs/design/edge.md). Not thread-safe, unless a method says otherwise.
  */
 public final class StoredSessions {
 
