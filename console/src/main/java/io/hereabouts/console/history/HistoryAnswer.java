@@ -2,11 +2,11 @@ package io.hereabouts.console.history;
 
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.history.Coverage;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.model.text.Decimals;
+import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.javalin.http.Context;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.hereabouts.console.http.Excerpt;
+import io.hereabouts.model.text.Excerpt;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.hereabouts.console.upload;
 
-import io.hereabouts.console.http.Excerpt;
+import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.world.importing.CountedFile;
 import io.hereabouts.world.importing.GtfsFeed;

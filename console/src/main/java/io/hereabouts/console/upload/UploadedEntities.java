@@ -1,9 +1,9 @@
 package io.hereabouts.console.upload;
 
-import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.world.importing.Feature.Bad;
 import io.hereabouts.world.importing.Feature.Entity;

@@ -1,9 +1,9 @@
 package io.hereabouts.console.world;
 
-import io.hereabouts.console.http.Excerpt;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.world.WorldStatistics;
 import java.util.Collection;
 import java.util.Collections;

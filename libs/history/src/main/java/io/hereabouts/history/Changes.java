@@ -9,6 +9,7 @@ import com.google.common.hash.Hashing;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.avro.LonLat;
@@ -145,7 +146,7 @@ final class Changes {
                 members.path("replayed").asBoolean(),
                 members.path("distance").isNumber() ? members.path("distance").doubleValue() : null,
                 members.path("reason").textValue(),
-                members.has("payload") ? excerptOf(members.path("payload").toString()) : null);
+                members.has("payload") ? Excerpt.of(members.path("payload").toString(), EXCERPT_LENGTH) : null);
         // A device must not be able to hide an event by a payload that PostgreSQL cannot convert to jsonb.
         String json = Objects.requireNonNullElseGet(
                 JsonPayloads.textOf(payload),
@@ -192,11 +193,5 @@ final class Changes {
         byte[] payload = new byte[publication.getPayload().remaining()];
         publication.getPayload().duplicate().get(payload);
         return payload;
-    }
-
-    private static String excerptOf(String text) {
-        return text.codePointCount(0, text.length()) <= EXCERPT_LENGTH
-                ? text
-                : text.substring(0, text.offsetByCodePoints(0, EXCERPT_LENGTH)) + "…";
     }
 }

@@ -12,6 +12,8 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +39,19 @@ class KeepTest {
                 .hasMessageContainingAll("keep", "whole days from 1d to 3650d");
         assertThatThrownBy(() -> config(Map.of("history.keep-events", keep)))
                 .hasMessageContainingAll("history.keep-events", "whole days from 1d to 3650d");
+    }
+
+    @Test
+    void shouldRefuseMoreThan16HistoryRules() throws Exception {
+        assertThat(RuleSet.parse(rules(16), DescriptorLimits.DEFAULT).history()).hasSize(16);
+        assertThatThrownBy(() -> RuleSet.parse(rules(17), DescriptorLimits.DEFAULT))
+                .hasMessageContainingAll("history", "16");
+    }
+
+    private static String rules(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "r" + i + ": {keep: 1d}")
+                .collect(Collectors.joining(", ", "history: {", "}"));
     }
 
     private static RecorderConfig config(Map<String, String> settings) throws InvalidSettingsException {

@@ -158,7 +158,6 @@ class ConsolePageIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldTurnThePagesOfClientsAndSubscriptions() {
         try (Started clients = new Started()) {
             List<MqttTestClient> all = IntStream.range(10, 36)

@@ -1,4 +1,4 @@
-package io.hereabouts.console.http;
+package io.hereabouts.model.text;
 
 /** Shortens texts that users have chosen, so that the size of an answer does not depend on these texts. Stateless. */
 public final class Excerpt {
