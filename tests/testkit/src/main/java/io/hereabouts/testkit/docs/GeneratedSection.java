@@ -1,11 +1,10 @@
 package io.hereabouts.testkit.docs;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.opentest4j.AssertionFailedError;
 
 /**
  * A part of a Markdown page that a test renders from the code. The part is committed between the lines
@@ -29,15 +28,19 @@ public final class GeneratedSection {
         try {
             Path file = locate(page);
             String text = Files.readString(file);
-            assertThat(text).as(page).containsSubsequence(begin, end);
             int from = text.indexOf(begin) + begin.length();
             int to = text.indexOf(end, from);
+            if (!text.contains(begin) || to < 0) {
+                throw new AssertionError(page + " lacks the lines " + begin + " and " + end);
+            }
+            String actual = text.substring(from, to);
             if (Boolean.getBoolean(UPDATE)) {
                 Files.writeString(file, text.substring(0, from) + expected + text.substring(to));
-            } else {
-                assertThat(text.substring(from, to))
-                        .as("Section '%s' of %s is out of date; run this test with -D%s=true", name, page, UPDATE)
-                        .isEqualTo(expected);
+            } else if (!actual.equals(expected)) {
+                throw new AssertionFailedError(
+                        "Section '%s' of %s is out of date; run this test with -D%s=true".formatted(name, page, UPDATE),
+                        expected,
+                        actual);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
