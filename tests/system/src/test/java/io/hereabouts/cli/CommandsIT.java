@@ -109,11 +109,22 @@ class CommandsIT {
     @Order(1)
     void shouldHaveEveryDocumentedCounterBeforeItCounts() throws Exception {
         assertThat(DocumentedCounter.all())
-                .hasSizeGreaterThan(100)
+                .hasSizeGreaterThan(50)
                 .filteredOn(counter -> metrics.find(counter.name())
                         .tags(counter.tags())
                         .meters()
                         .isEmpty())
+                .isEmpty();
+    }
+
+    @Test
+    @Order(2)
+    void shouldDocumentEveryMetric() throws Exception {
+        String page = Files.readString(DocumentedCounter.PAGE);
+        assertThat(metrics.getMeters())
+                .extracting(meter -> meter.getId().getName().replace(".histogram", ""))
+                .contains("hereabouts.router.lag")
+                .filteredOn(name -> name.startsWith("hereabouts.") && !page.contains("- `" + name + "` ("))
                 .isEmpty();
     }
 

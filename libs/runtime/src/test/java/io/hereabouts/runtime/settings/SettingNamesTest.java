@@ -2,8 +2,15 @@ package io.hereabouts.runtime.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.smallrye.config.ConfigMappings.ConfigClass;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +30,24 @@ class SettingNamesTest {
     })
     void shouldSuggestTheSettingThatWasMeant(String key, String meant) {
         assertThat(SettingNames.suggest(key)).isEqualTo(Optional.ofNullable(meant));
+    }
+
+    @Test
+    void shouldDocumentEverySettingWithItsDefault() throws IOException {
+        Set<String> settings = new TreeSet<>();
+        ConfigClass.configClass(StackSettings.class).getProperties().forEach((key, value) -> {
+            if (!key.endsWith("[*]")) {
+                String name = key.replace("hereabouts.", "").replace("*", "<name>");
+                settings.add("`" + name + "`" + (value == null ? "" : " (`" + value + "`)"));
+            }
+        });
+        String page = Files.readString(Path.of("../../docs/reference/configuration.md"));
+
+        assertThat(Pattern.compile("(?m)^- (`.*?):\\s")
+                        .matcher(page)
+                        .results()
+                        .flatMap(entry -> Stream.of(entry.group(1).split(", ", -1))))
+                .containsExactlyInAnyOrderElementsOf(settings);
     }
 
     @Test
