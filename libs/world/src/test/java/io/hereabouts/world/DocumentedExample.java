@@ -18,14 +18,11 @@ record DocumentedExample(String name, String json, List<String> means) {
             Pattern.compile("^The result is (.*?)\\.$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 
-    /** Returns the examples in the page's section with this heading. */
-    static List<DocumentedExample> of(String page, String heading) {
-        String chapter = page.substring(page.indexOf("\n## " + heading + "\n") + 1);
-        int end = chapter.indexOf("\n## ");
+    /** Returns an example for each section of the page that has the picture of a neighborhood. */
+    static List<DocumentedExample> of(String page) {
         List<DocumentedExample> examples = new ArrayList<>();
-        for (String section :
-                chapter.substring(0, end < 0 ? chapter.length() : end).split("\n### ", -1)) {
-            if (JSON.matcher(section).find()) {
+        for (String section : page.split("\n#+ ", -1)) {
+            if (PICTURE.matcher(section).find()) {
                 List<String> means = QUOTED.matcher(only(MEANS, section))
                         .results()
                         .map(match -> match.group(1))

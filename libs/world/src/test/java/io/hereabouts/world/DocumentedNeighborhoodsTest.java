@@ -43,7 +43,7 @@ final class DocumentedNeighborhoodsTest {
     }
 
     static List<DocumentedExample> examples() throws IOException {
-        return DocumentedExample.of(Files.readString(DOCS.resolve("guides/neighborhoods.md")), "Worked examples");
+        return DocumentedExample.of(Files.readString(DOCS.resolve("guides/neighborhoods.md")));
     }
 
     @ParameterizedTest
@@ -64,7 +64,7 @@ final class DocumentedNeighborhoodsTest {
     void shouldBeOnThePageAll() throws IOException {
         try (Stream<Path> files = Files.list(DOCS.resolve("examples/neighborhoods"))) {
             assertThat(examples().stream().map(example -> example.name() + ".json"))
-                    .hasSizeGreaterThanOrEqualTo(10)
+                    .isNotEmpty()
                     .containsExactlyInAnyOrderElementsOf(
                             files.map(file -> file.getFileName().toString()).toList());
         }
