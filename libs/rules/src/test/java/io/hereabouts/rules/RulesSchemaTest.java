@@ -10,11 +10,13 @@ import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.testkit.docs.GeneratedSection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -38,9 +40,40 @@ class RulesSchemaTest {
     private static final Pattern RULES = Pattern.compile("(#.*\n|\n)*(" + String.join("|", keysOf(ROOT)) + "):(?s:.*)");
 
     @Test
-    void shouldHaveTheKeysOfTheParserAndOfTheReference() throws IOException {
-        assertThat(compareKeys(ROOT, "%s", Files.readString(DOCS.resolve("reference/rules.md"))))
-                .isGreaterThan(5);
+    void shouldHaveTheKeysOfTheParser() {
+        assertThat(compareKeys(ROOT, "%s")).isGreaterThan(5);
+    }
+
+    @Test
+    void shouldGenerateTheTablesOfTheReference() {
+        verifyTable("document", ROOT);
+        verifyTable("location", ROOT.at("/$defs/location"));
+        for (JsonNode rules : ROOT.get("properties")) {
+            JsonNode rule = rules.get(rules.has("items") ? "items" : "additionalProperties");
+            verifyTable(rule.get("$ref").asText().replace("#/$defs/", ""), referenced(rule));
+        }
+    }
+
+    private static void verifyTable(String name, JsonNode object) {
+        Set<String> required = new TreeSet<>();
+        object.path("required").forEach(key -> required.add(key.asText()));
+        StringBuilder table = new StringBuilder("| key | meaning |\n|---|---|\n");
+        for (Map.Entry<String, JsonNode> key : object.get("properties").properties()) {
+            JsonNode value = key.getValue();
+            if (!value.has("deprecated")) {
+                JsonNode described = value.has("description") ? value : referenced(value);
+                table.append("| `%s`%s | %s |\n"
+                        .formatted(
+                                key.getKey(),
+                                required.contains(key.getKey()) ? " (required)" : "",
+                                described.required("description").asText()));
+            }
+        }
+        GeneratedSection.verify("docs/reference/rules.md", name, table.toString());
+    }
+
+    private static JsonNode referenced(JsonNode part) {
+        return ROOT.requiredAt(part.get("$ref").asText().substring(1));
     }
 
     /**
@@ -49,7 +82,7 @@ class RulesSchemaTest {
      *
      * @param document a document with {@code %s} in the place of this part
      */
-    private static int compareKeys(JsonNode part, String document, String reference) {
+    private static int compareKeys(JsonNode part, String document) {
         int objects = 0;
         if (part.has("properties")) {
             objects++;
@@ -57,19 +90,17 @@ class RulesSchemaTest {
                     .hasMessageFindingMatch(
                             "(?m)unheard-of: unknown key, expected " + String.join(", ", keysOf(part)) + "$");
             for (String key : keysOf(part)) {
-                assertThat(reference).contains("`" + key + "`");
-                objects +=
-                        compareKeys(part.at("/properties/" + key), document.formatted("{" + key + ": %s}"), reference);
+                objects += compareKeys(part.at("/properties/" + key), document.formatted("{" + key + ": %s}"));
             }
         }
         if (part.has("$ref")) {
-            objects += compareKeys(ROOT.requiredAt(part.get("$ref").asText().substring(1)), document, reference);
+            objects += compareKeys(referenced(part), document);
         }
         if (part.has("items")) {
-            objects += compareKeys(part.get("items"), document.formatted("[%s]"), reference);
+            objects += compareKeys(part.get("items"), document.formatted("[%s]"));
         }
         if (part.path("additionalProperties").isObject()) {
-            objects += compareKeys(part.get("additionalProperties"), document.formatted("{name: %s}"), reference);
+            objects += compareKeys(part.get("additionalProperties"), document.formatted("{name: %s}"));
         }
         return objects;
     }

@@ -7,8 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class DevicesCommandTest {
 
@@ -17,25 +15,30 @@ class DevicesCommandTest {
     }
 
     @Test
-    void shouldPrintWhatTheGuideShows() throws IOException {
+    void shouldPrintEveryValueThatARuleReads() {
         CommandResult result = tryWith(
                 "../../docs/examples/devices.yaml",
                 "owntracks/ann/pixel",
                 "{\"lat\": 52.5, \"lon\": 13.4, \"tst\": 1700000000, \"acc\": 12}");
 
         assertThat(result.code()).isZero();
-        assertThat(Files.readString(Path.of("../../docs/guides/devices.md"))).contains("```\n" + result.out() + "```");
+        assertThat(result.out().lines())
+                .containsExactly(
+                        "rule      publish[9] (owntracks/{user}/{device})",
+                        "entity    phone/ann",
+                        "location  POINT (13.4 52.5)",
+                        "accuracy  12.0 m",
+                        "time      2023-11-14T22:13:20Z");
     }
 
-    @ParameterizedTest
-    @CsvSource({"5, 0", "3000, 1"})
-    void shouldPrintWhatTheGuideShowsForExpressions(int accuracy, int code) throws IOException {
+    @Test
+    void shouldPrintWhatTheGuideShows() throws IOException {
         CommandResult result = tryWith(
                 "../../docs/examples/devices.yaml",
                 "gps/7",
-                "{\"pos\": \"48.1,11.5\", \"ts\": \"20240301101500\", \"acc\": " + accuracy + "}");
+                "{\"pos\": \"48.1,11.5\", \"ts\": \"20240301101500\", \"acc\": 3000}");
 
-        assertThat(result.code()).isEqualTo(code);
+        assertThat(result.code()).isEqualTo(1);
         assertThat(Files.readString(Path.of("../../docs/guides/devices.md"))).contains("```\n" + result.out() + "```");
     }
 
