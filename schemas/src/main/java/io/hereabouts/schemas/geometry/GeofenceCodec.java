@@ -54,6 +54,9 @@ public final class GeofenceCodec {
     private static final Pattern PLAIN_POINT =
             Pattern.compile("POINT ?\\((-?\\d{1,3}(?:\\.\\d{1,20})?) (-?\\d{1,2}(?:\\.\\d{1,20})?)\\)");
 
+    /** Matches the usual entity ids, such as {@code site/13}, and no valid geofence. */
+    private static final Pattern BARE_ID = Pattern.compile("[\\p{L}\\d_./-]{1,100}");
+
     private static final Pattern SPACES = Pattern.compile("\\s+");
     private static final GeometryFactory FACTORY = new GeometryFactory();
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -84,6 +87,10 @@ public final class GeofenceCodec {
         String bare = text.strip();
         Matcher call = CALL.matcher(bare);
         if (!call.matches()) {
+            if (BARE_ID.matcher(bare).matches()) {
+                throw new IllegalArgumentException("expected an area; for the area of an entity, write ENTITY (" + bare
+                        + "), and for its surroundings, write AROUND (" + bare + ", meters)");
+            }
             if (FORM.matcher(bare).lookingAt()) {
                 throw new IllegalArgumentException(
                         "expected CIRCLE (lon lat, meters), ENVELOPE (west, east, north, south),"

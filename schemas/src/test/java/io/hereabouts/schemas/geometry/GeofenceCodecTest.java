@@ -77,6 +77,7 @@ class GeofenceCodecTest {
         AROUND (13.4 52.5, 500)              | use CIRCLE
         AROUND (1e999)                       | finite
         ENVELOPE (1, 2, 3, 4)                | north > south
+        site/13                              | write ENTITY (site/13)
         ENTITY ()                            | empty
         LINESTRING (0 0, 1 1)                | not an area
         POLYGON ((0 0, 1 1, 1 0, 0 1, 0 0))  | Self-intersection at 0.5 0.5
