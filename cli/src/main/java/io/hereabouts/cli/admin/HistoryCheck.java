@@ -7,6 +7,8 @@ import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -20,8 +22,8 @@ final class HistoryCheck {
 
     static final String NAME = "history";
 
-    /** The lag, in records, above which the check is a warning. It allows for a few batches. */
-    private static final long MAX_LAG = 200_000;
+    /** The time for which a record may wait without a warning. A recorder that keeps up needs a few seconds. */
+    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
     private final Wiring wiring;
     private Check.State stateIfRead = Check.State.OK;
@@ -78,8 +80,12 @@ final class HistoryCheck {
             return warning(lag + "; newer publications are not recorded until 'hereabouts topics expand --partitions "
                     + current.partitions() + "' has finished");
         }
-        return Math.max(publications, events) > MAX_LAG
-                ? warning(lag + "; if the lag does not fall, check that " + process + " runs, and read its log")
+        Instant due = Instant.now().minus(MAX_DELAY);
+        boolean isBehind = groups.isBehind(current.eventRecorderGroup(), current.events(), due)
+                || (hasRule && groups.isBehind(oldest.recorderGroup(), oldest.publications(), due));
+        return isBehind
+                ? warning("the recorder is stopped or more than " + MAX_DELAY.toSeconds() + " s behind, " + lag
+                        + "; check that " + process + " runs, and read its log")
                 : lag;
     }
 

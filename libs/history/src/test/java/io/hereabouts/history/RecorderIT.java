@@ -76,9 +76,14 @@ class RecorderIT {
                 .until(() -> groups.members(topics.recorderGroup()).orElse(0) == 2
                         && groups.isStable(topics.recorderGroup()));
         postgis.sql("ALTER TABLE history_data.messages ADD CHECK (entity <> 'van/0' OR lon <> 2)");
+        Instant outage = Instant.now();
+        await().atMost(TIMEOUT).until(() -> !groups.isBehind(topics.recorderGroup(), topics.publications(), outage));
         network.cut();
         publish(2);
         await().atMost(TIMEOUT).until(() -> metrics.stream().allMatch(each -> metric(each, "failing") == 1));
+        assertThat(List.of(outage, Instant.now().plusSeconds(1)))
+                .map(time -> groups.isBehind(topics.recorderGroup(), topics.publications(), time))
+                .containsExactly(false, true);
         network.restore();
         awaitRecorded(database);
 

@@ -3,6 +3,7 @@ package io.hereabouts.runtime.kafka;
 import static java.util.Objects.requireNonNull;
 
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +112,17 @@ public final class ConsumerGroups {
      */
     public long lag(String group, String topic) throws ExecutionException, InterruptedException {
         return offsets(group, topic).values().stream().mapToLong(Offsets::lag).sum();
+    }
+
+    /** Returns whether a Kafka topic has a record from before this time that the group has not committed. */
+    public boolean isBehind(String group, String topic, Instant time) throws ExecutionException, InterruptedException {
+        Map<Integer, Offsets> offsets = offsets(group, topic);
+        var newer = list(TopicAdmin.partitions(topic, offsets.size()), OffsetSpec.forTimestamp(time.toEpochMilli()));
+        return newer.entrySet().stream().anyMatch(partition -> {
+            Offsets ofGroup = requireNonNull(offsets.get(partition.getKey().partition()));
+            long firstNewer = partition.getValue().offset();
+            return ofGroup.position() < (firstNewer < 0 ? ofGroup.end() : firstNewer);
+        });
     }
 
     /** Returns the offsets of a group in a Kafka topic, by partition. */
