@@ -9,6 +9,7 @@ import io.hereabouts.console.world.EntitiesApi;
 import io.hereabouts.console.world.EntitySearch;
 import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.HistoryQueries.EventSelection;
 import io.hereabouts.history.HistoryQueries.ListedEvent;
@@ -18,6 +19,7 @@ import io.hereabouts.history.Page;
 import io.hereabouts.history.RecordedEvent;
 import io.hereabouts.history.TimeRange;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Spelling;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import java.math.BigDecimal;
@@ -30,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the requests for the tracker's recorded events, and for the visits that result from them. Thread-safe. */
 final class EventEndpoints {
@@ -65,12 +68,25 @@ final class EventEndpoints {
                 parameters.range(), parameters.id("entity"), parameters.id("geofence"), parameters.text("collection"));
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", visits.entity()));
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "geofence", visits.geofence()));
+        answer.warnIfEmpty(() -> unknownRule("collection", visits.collection()));
         state.missingEvents().ifPresent(answer::warn);
         answer.send(history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
             Page<Visit> page = history.visits(visits, Pages.cursor(after), limit);
             Map<String, String> names = names(page.items().stream().map(Visit::geofence), request, answer);
             return Pages.Items.of(page.items(), page.hasMore(), visit -> json(visit, names), Visit::cursor);
         });
+    }
+
+    /** Compares a name with the recorded events, because the caller may not be allowed to read the rules. */
+    private Optional<String> unknownRule(String parameter, @Nullable String name) throws HistoryException {
+        if (name == null) {
+            return Optional.empty();
+        }
+        List<String> known = history.rulesWithEvents();
+        return known.contains(name)
+                ? Optional.empty()
+                : Optional.of(parameter + ": '" + name + "' has no recorded events"
+                        + Spelling.didYouMean(Spelling.nearest(name, known)));
     }
 
     private static ObjectNode json(Visit visit, Map<String, String> names) {
@@ -106,6 +122,7 @@ final class EventEndpoints {
             expected = parameters.range();
             state.missingEvents().ifPresent(answer::warn);
             answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", events.entity()));
+            answer.warnIfEmpty(() -> unknownRule("rule", events.rule()));
         }
         answer.send(history.eventCoverage(expected, parameters.now()), (after, limit) -> {
             Page<ListedEvent> page =

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -40,6 +39,11 @@ final class HistoryAnswer {
     private static final Duration FILE_TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_HEADER_LENGTH = 500;
 
+    /** A search for the reason why a result is empty. */
+    interface Hint {
+        Optional<String> find() throws HistoryException;
+    }
+
     private final Request request;
     private final Listing listing;
     private final HistoryParameters parameters;
@@ -47,7 +51,7 @@ final class HistoryAnswer {
     private final int limit;
     private final ObjectNode json = Request.JSON.createObjectNode();
     private final Set<String> warnings = new LinkedHashSet<>();
-    private final List<Supplier<Optional<String>>> hints = new ArrayList<>();
+    private final List<Hint> hints = new ArrayList<>();
 
     HistoryAnswer(Request request, Listing listing, HistoryParameters parameters) {
         this.request = request;
@@ -75,7 +79,7 @@ final class HistoryAnswer {
     }
 
     /** Adds a check for a mistake in the request, which runs only if the whole result is empty. */
-    void warnIfEmpty(Supplier<Optional<String>> hint) {
+    void warnIfEmpty(Hint hint) {
         hints.add(hint);
     }
 
@@ -89,7 +93,9 @@ final class HistoryAnswer {
         warnings.addAll(recording.warnings(listing));
         Pages.Items page = pages.read(parameters.text("after"), limit);
         if (page.list().isEmpty() && page.next() == null && !parameters.has("after")) {
-            hints.forEach(hint -> hint.get().ifPresent(warnings::add));
+            for (Hint hint : hints) {
+                hint.find().ifPresent(warnings::add);
+            }
         }
         if (!format.equals("json")) {
             sendFile(recording, page, pages);

@@ -68,11 +68,19 @@ final class MessageEndpoints {
         double tolerance = parameters.tolerance();
         answer.json().put("type", "FeatureCollection");
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", entity));
+        answer.warnIfEmpty(() -> otherDay(entity, range));
         answer.send(coverage(entity, parameters), (after, limit) -> {
             Page<TrackPoint> page = history.track(entity, range, Pages.cursor(after), limit);
             List<TrackPoint> fixes = TrackSimplifier.simplify(page.items(), tolerance);
             return Pages.Items.of(fixes, page.hasMore(), MessageEndpoints::feature, TrackPoint::cursor);
         });
+    }
+
+    /** Points to a time that has data, because the default range misses a replay of an earlier day. */
+    private Optional<String> otherDay(EntityId entity, TimeRange range) throws HistoryException {
+        return history.lastTime(entity)
+                .filter(last -> last.isBefore(range.from()) || !last.isBefore(range.to()))
+                .map(last -> "the latest recorded message of '" + entity + "' is from " + last + "; ask for that day");
     }
 
     static ObjectNode feature(TrackPoint fix) {
@@ -134,6 +142,7 @@ final class MessageEndpoints {
         answer.warnIfEmpty(() -> misspellings
                 .ofEntity(request, "entity", entity)
                 .or(() -> Optional.of(misspellings.ofField(request, field, List.of(entity)))));
+        answer.warnIfEmpty(() -> otherDay(entity, parameters.range()));
         answer.send(coverage(entity, parameters), series);
     }
 

@@ -51,5 +51,10 @@ sealed interface Dialect permits PostgisDialect, SqliteDialect {
     /** Returns a condition that is true for every row of a segment, and that lets an index find a range of times. */
     String anyEntity(String table);
 
+    /** Returns whether a query has failed because a table was dropped after its snapshot was taken. */
+    default boolean isDroppedTable(SQLException failure) {
+        return false;
+    }
+
     HistoryException.Reason classify(SQLException failure);
 }

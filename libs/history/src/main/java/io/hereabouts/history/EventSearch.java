@@ -25,8 +25,8 @@ record EventSearch(Sql sql, EventSelection events) {
             return find(null, null, after, limit);
         }
         List<ListedEvent> found = List.of();
-        for (String rule : events.rule() == null ? distinct("rule", null) : List.of(events.rule())) {
-            for (String kind : distinct("event", rule)) {
+        for (String rule : events.rule() == null ? rules(sql) : List.of(events.rule())) {
+            for (String kind : distinct(sql, "event", rule)) {
                 List<ListedEvent> ofKind =
                         perRule == null ? find(rule, kind, after, limit) : find(rule, kind, null, perRule);
                 found = merge(
@@ -40,8 +40,12 @@ record EventSearch(Sql sql, EventSelection events) {
         return found;
     }
 
+    static List<String> rules(Sql sql) throws SQLException {
+        return distinct(sql, "rule", null);
+    }
+
     /** Lists the values of a column with one search of the index for each value. */
-    private List<String> distinct(String column, @Nullable String rule) throws SQLException {
+    private static List<String> distinct(Sql sql, String column, @Nullable String rule) throws SQLException {
         List<String> values = new ArrayList<>();
         while (true) {
             Select next = new Select(column, "events")

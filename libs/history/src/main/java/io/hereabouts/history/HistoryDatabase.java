@@ -13,6 +13,8 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -77,18 +79,31 @@ public final class HistoryDatabase implements AutoCloseable {
         return dialect instanceof PostgisDialect;
     }
 
-    /** Runs a query that sees one snapshot of the tables, and that has a deadline. */
+    /** Runs a query that sees one snapshot of the tables, and that has a deadline. It may run several times. */
     <T> T read(Query<T> query) throws HistoryException {
         migrate();
         long deadline = System.nanoTime() + queryTimeout.toNanos();
         try {
-            return transaction(readers, () -> System.nanoTime() - deadline > 0, sql -> {
-                dialect.beginRead(sql);
-                return query.run(sql);
-            });
+            return transaction(readers, () -> System.nanoTime() - deadline > 0, sql -> runOnSnapshot(query, sql));
         } catch (HistoryException e) {
             String advice = "the query takes more than " + queryTimeout.toSeconds() + " s; choose a shorter time range";
             throw e.reason() == Reason.TIMED_OUT ? new HistoryException(e.reason(), advice, e) : e;
+        }
+    }
+
+    /** Takes a new snapshot whenever a segment expires during the query, unless the same table is missing again. */
+    private <T> T runOnSnapshot(Query<T> query, Sql sql) throws SQLException {
+        Set<String> failures = new HashSet<>();
+        while (true) {
+            try {
+                dialect.beginRead(sql);
+                return query.run(sql);
+            } catch (SQLException e) {
+                if (!dialect.isDroppedTable(e) || !failures.add(e.toString())) {
+                    throw e;
+                }
+                sql.connection().rollback();
+            }
         }
     }
 

@@ -12,12 +12,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -114,6 +118,22 @@ public final class HistoryQueries {
                 });
             }
             return page.toPage();
+        });
+    }
+
+    /** Returns the latest time of any recorded message of an entity. Reads at most one row of each segment. */
+    public Optional<Instant> lastTime(EntityId entity) throws HistoryException {
+        return database.read(sql -> {
+            List<Segment> segments = new ArrayList<>(Segment.during(sql, TimeRange.ALL));
+            segments.sort(Comparator.comparing(Segment::last).reversed());
+            NavigableSet<Instant> times = new TreeSet<>();
+            for (Segment segment : segments) {
+                if (times.isEmpty() || times.last().isBefore(segment.last())) {
+                    Select query = new Select("time", segment.table()).where("entity = ?", entity.value());
+                    times.addAll(sql.list(query.then("ORDER BY time DESC LIMIT 1"), row -> sql.time(row, 1)));
+                }
+            }
+            return Optional.ofNullable(times.pollLast());
         });
     }
 
@@ -214,6 +234,11 @@ public final class HistoryQueries {
     /** Returns events, the newest first. */
     public Page<ListedEvent> events(EventSelection events, @Nullable Cursor after, int limit) throws HistoryException {
         return Page.first(limit, database.read(sql -> new EventSearch(sql, events).newest(after, limit + 1)));
+    }
+
+    /** Returns the names of the collections, silence rules and alarms that have recorded events. */
+    public List<String> rulesWithEvents() throws HistoryException {
+        return database.read(EventSearch::rules);
     }
 
     /**

@@ -34,6 +34,7 @@ final class PostgisDialect implements Dialect {
 
     private static final String SCHEMA = "history_data";
     private static final String UNIQUE_VIOLATION = "23505";
+    private static final String UNDEFINED_TABLE = "42P01";
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration ERASE_TIMEOUT = Duration.ofHours(1);
     private static final Duration NETWORK_SLACK = Duration.ofSeconds(3);
@@ -213,6 +214,11 @@ final class PostgisDialect implements Dialect {
     @Override
     public String anyEntity(String table) {
         return "true";
+    }
+
+    @Override
+    public boolean isDroppedTable(SQLException failure) {
+        return UNDEFINED_TABLE.equals(failure.getSQLState());
     }
 
     /** Classifies by the SQLSTATEs in appendix A of the PostgreSQL manual. */

@@ -9,6 +9,7 @@ import static io.hereabouts.schemas.mqtt.TrackerTopics.VISITS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -96,6 +97,42 @@ abstract class HistoryContract {
     @AfterAll
     void close() {
         database.close();
+    }
+
+    @Test
+    void shouldAnswerWhileASegmentExpires() throws Exception {
+        Partition log = new Partition();
+        log.add(day(0), VAN, fix("fleet/7", day(0), 1, "{}"));
+        log.add(day(9), VAN, fix("fleet/7", day(9), 2, "{}"));
+        log.recordWith(FLEET);
+
+        List<Instant> times = database.read(sql -> {
+            List<Segment> segments = Segment.during(sql, TimeRange.ALL);
+            assertThatNoException().isThrownBy(() -> Recorder.deleteExpired(database, day(9)));
+            List<Instant> found = new ArrayList<>();
+            for (Segment segment : segments) {
+                found.addAll(sql.list(new Select("time", segment.table()), row -> sql.time(row, 1)));
+            }
+            return found;
+        });
+
+        assertThat(times).contains(day(9));
+        assertThat(queries.track(EntityId.of(VAN), TimeRange.ALL, null, 9).items())
+                .hasSize(1);
+        assertThatThrownBy(() -> database.read(sql -> sql.list(new Select("1", "missing"), row -> 1)))
+                .isInstanceOf(HistoryException.class);
+    }
+
+    @Test
+    void shouldFindTheLastTimeOfAnEntityWhoseMessagesArriveLate() throws Exception {
+        Partition log = new Partition();
+        log.add(day(0), VAN, fix("fleet/7", day(0), 1, "{}"));
+        log.add(day(1), VAN, fix("fleet/7", LONG_AGO, 2, "{}"));
+        log.add(day(1), "van/8", fix("fleet/8", day(1), 3, "{}"));
+        log.recordWith(FLEET);
+
+        assertThat(queries.lastTime(EntityId.of(VAN))).contains(day(0));
+        assertThat(queries.lastTime(EntityId.of("van/9"))).isEmpty();
     }
 
     @Test

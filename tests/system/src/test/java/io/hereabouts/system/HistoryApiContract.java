@@ -183,6 +183,10 @@ abstract class HistoryApiContract {
         assertThat(text(series + "sped")).contains("did you mean 'speed'?");
         assertThat(text(series + "speed&topic=other")).contains("no rule records");
         assertThat(text("history/visits?geofence=yrad/1")).contains("geofence: 'yrad/1'");
+        assertThat(text("history/visits?collection=yrads")).contains("did you mean 'yards'?");
+        assertThat(text("history/visits?collection=yards&entity=nobody")).doesNotContain("no recorded events");
+        assertThat(text("events?rule=yrads&from=" + START)).contains("did you mean 'yards'?");
+        assertThat(text("history/track/truck/1")).contains("'truck/1' is from 2024-03-04T09:05:00Z");
         assertThat(api.send("HEAD", "history/track/truk?format=gpx&" + DAY, "")
                         .headers()
                         .allValues("History-Warning")
