@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.OpenAlarm;
@@ -114,7 +115,7 @@ final class OpenAlarms {
     }
 
     private TrackerEvent raise(OpenAlarm open, long time) {
-        TrackerEvent event = emit(TrackerEvent.RAISED, open, time);
+        TrackerEvent event = emit(EventTopics.RAISED, open, time);
         put(open, event.time(), null);
         return event;
     }
@@ -129,7 +130,7 @@ final class OpenAlarms {
         byGeofence.remove(open.getGeofence());
         changed = true;
         if (open.getPending() == null) {
-            TrackerEvent event = emit(TrackerEvent.CLEARED, open, occasion.time);
+            TrackerEvent event = emit(EventTopics.CLEARED, open, occasion.time);
             if (reason != null) {
                 event.payload().put(TrackerEvent.REASON, reason);
             }

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.event.SilenceRule;
 import io.hereabouts.schemas.avro.LiveTopic;
 import io.hereabouts.schemas.avro.SilenceTimer;
@@ -34,7 +35,7 @@ final class SilenceTimers {
         /**
          * Reports that the entity has become silent, or has resumed.
          *
-         * @param event {@link TrackerEvent#SILENT} or {@link TrackerEvent#RESUMED}
+         * @param event {@link EventTopics#SILENT} or {@link EventTopics#RESUMED}
          * @param timer the timer as it was before the event
          */
         void onEvent(String event, SilenceTimer timer, long time);
@@ -174,7 +175,7 @@ final class SilenceTimers {
         }
         SilenceTimer before = timers.set(index, after);
         if (before.getSilent()) {
-            listener.onEvent(TrackerEvent.RESUMED, before, heard.getLastHeard());
+            listener.onEvent(EventTopics.RESUMED, before, heard.getLastHeard());
         }
     }
 
@@ -196,7 +197,7 @@ final class SilenceTimers {
             SilenceTimer timer = all.next();
             long due = due(timer, uptime);
             if (due <= uptime.until()) {
-                listener.onEvent(TrackerEvent.SILENT, timer, due);
+                listener.onEvent(EventTopics.SILENT, timer, due);
                 all.set(new SilenceTimer(timer.getRule(), timer.getLastHeard(), timer.getTopic(), /* silent= */ true));
                 changed = true;
             }

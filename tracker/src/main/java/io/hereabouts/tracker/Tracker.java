@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.rules.store.RulesInUse;
@@ -137,8 +138,19 @@ public final class Tracker implements HealthCheck, AutoCloseable {
 
     private synchronized void applyWebhooks() {
         updateWebhooks();
-        idleWebhooks = IdleWebhooks.in(stored.current().rules());
+        idleWebhooks = idleWebhooksOf(stored.current().rules());
         idleWebhooks.forEach(problem -> LOG.warn("The rule {}", problem));
+    }
+
+    /** Finds the webhooks with a misspelled topic filter, which would have neither a backlog nor an error. */
+    private static List<RuleProblem> idleWebhooksOf(RuleSet rules) {
+        EventTopics topics = new EventTopics(rules);
+        String problem = "selects no event of any rule; expected 'events' to match"
+                + " <collection>/<event>/<geofence> or <rule>/<event>, as 'customers/enter/#' or 'vans/silent' does";
+        return rules.webhooks().stream()
+                .filter(webhook -> !topics.anyMatch(webhook.events()))
+                .map(webhook -> new RuleProblem("webhooks", webhook.name(), problem))
+                .toList();
     }
 
     /** Is synchronized so that no thread applies older rules after another thread has applied newer ones. */

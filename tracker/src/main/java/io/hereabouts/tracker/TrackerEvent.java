@@ -26,11 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix, ObjectNode payload) {
 
-    static final String SILENT = "silent";
-    static final String RESUMED = "resumed";
-    static final String RAISED = "raised";
-    static final String CLEARED = "cleared";
-
     /** The member of the payload that says why an event has happened, if that is not the usual cause. */
     static final String REASON = "reason";
 
@@ -64,7 +59,7 @@ record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix
         return new TrackerEvent(event.toString(), topic, time, fix, payload);
     }
 
-    /** Creates an event whose topic name has no geofence, such as {@link #SILENT}. */
+    /** Creates an event whose topic name has no geofence, such as {@code silent}. */
     static TrackerEvent ofRule(String name, String entity, String rule, long since, long time, @Nullable StateFix fix) {
         ObjectNode payload = payloadOf(name, entity)
                 .put("rule", rule)
@@ -74,7 +69,7 @@ record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix
         return new TrackerEvent(name, TrackerTopics.EVENTS + rule + "/" + name, time, fix, payload);
     }
 
-    /** Creates a {@link #RAISED} or {@link #CLEARED} event from the alarm as it was before the event. */
+    /** Creates a {@code raised} or {@code cleared} event from the alarm as it was before the event. */
     static TrackerEvent ofAlarm(
             String name, String entity, String rule, OpenAlarm alarm, long time, @Nullable StateFix fix) {
         TrackerEvent event = ofRule(name, entity, rule, alarm.getSince(), time, fix);

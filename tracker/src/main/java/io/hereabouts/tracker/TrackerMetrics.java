@@ -1,6 +1,7 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.model.geofence.Event;
+import io.hereabouts.rules.EventTopics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -58,7 +59,7 @@ final class TrackerMetrics {
         }
         Stream.concat(
                         Stream.of(Event.values()).map(Event::toString),
-                        Stream.of(TrackerEvent.SILENT, TrackerEvent.RESUMED, TrackerEvent.RAISED, TrackerEvent.CLEARED))
+                        Stream.of(EventTopics.SILENT, EventTopics.RESUMED, EventTopics.RAISED, EventTopics.CLEARED))
                 .forEach(name -> events.put(name, registry.counter("hereabouts.tracker.events", "event", name)));
         List.of("applied", "refused").forEach(this::reloads);
         this.geofences = MultiGauge.builder("hereabouts.tracker.geofences").register(registry);

@@ -100,7 +100,7 @@ public final class Connections implements AutoCloseable {
         this.refusals = new Refusals(metrics, security.audit());
         this.authenticator = security.access().map(access -> new Authenticator(access, refusals));
         this.reader = new PublicationReader(config, clock, metrics, security, publishing, devices, unrecognized);
-        this.subscribeRules = new SubscribeRules(config.descriptors(), config.names(), named, security);
+        this.subscribeRules = new SubscribeRules(config.descriptors(), config.names(), named, security, devices);
         this.parsers = Executors.newFixedThreadPool(
                 Runtime.getRuntime().availableProcessors(), DaemonThreads.named(config.clientId("parser")));
         health.watchThread("the pool that parses subscriptions", parsers);

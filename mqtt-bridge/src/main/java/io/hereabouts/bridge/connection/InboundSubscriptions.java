@@ -102,8 +102,9 @@ final class InboundSubscriptions implements SubscribeIntake {
                 refusals.count(client, "subscribe", refuse.tag(), refuse.code(), refuse.text());
             }
         }
+        String warning = rules.warningAbout(client, wanted);
         subscriber.subscribe(wanted, verdicts -> {
-            SubscribePacket.Answer answer = answer(decisions, verdicts.iterator(), statusOf(wanted));
+            SubscribePacket.Answer answer = answer(decisions, verdicts.iterator(), statusOf(wanted), warning);
             if (client.protocol().isMqtt3() && answer.codes().contains(ReasonCode.QUOTA_EXCEEDED)) {
                 // The client is disconnected because many MQTT 3 clients ignore a failure in a SUBACK, but subscribe
                 // again when they reconnect.
@@ -127,7 +128,10 @@ final class InboundSubscriptions implements SubscribeIntake {
     }
 
     private SubscribePacket.Answer answer(
-            List<SubscribeRules.Decision> decisions, Iterator<Verdict> ofServed, StatusTopics.Summary neighborhood) {
+            List<SubscribeRules.Decision> decisions,
+            Iterator<Verdict> ofServed,
+            StatusTopics.Summary neighborhood,
+            String warning) {
         List<ReasonCode> codes = new ArrayList<>();
         Set<String> reasons = new LinkedHashSet<>();
         for (SubscribeRules.Decision decision : decisions) {
@@ -138,6 +142,7 @@ final class InboundSubscriptions implements SubscribeIntake {
             reasons.add(verdict.reason());
         }
         reasons.add(neighborhood.warning());
+        reasons.add(warning);
         reasons.remove("");
         OptionalInt entities = neighborhood.entities();
         return new SubscribePacket.Answer(

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.connection;
 
+import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedFilter;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.packet.SubscribePacket;
@@ -55,12 +56,19 @@ final class SubscribeRules {
     private final NamedSubscriptions named;
     private final UserPropertyNames names;
     private final Security security;
+    private final EventSpelling eventSpelling;
 
-    SubscribeRules(DescriptorLimits limits, UserPropertyNames names, NamedSubscriptions named, Security security) {
+    SubscribeRules(
+            DescriptorLimits limits,
+            UserPropertyNames names,
+            NamedSubscriptions named,
+            Security security,
+            Devices devices) {
         this.constraints = new ConstraintParser(limits, names);
         this.names = names;
         this.named = named;
         this.security = security;
+        this.eventSpelling = new EventSpelling(devices, security);
     }
 
     UserPropertyNames names() {
@@ -75,6 +83,11 @@ final class SubscribeRules {
         return packet.filters().stream()
                 .map(filter -> resolveName(client, filter, constraint))
                 .toList();
+    }
+
+    /** Returns a warning about the subscriptions that {@link #decide} has accepted, or an empty string. */
+    String warningAbout(Client client, List<Subscription> accepted) {
+        return eventSpelling.check(client, accepted);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.store.RulesFile;
@@ -63,6 +64,11 @@ public final class Devices {
             return stored.get().current().rules().devices();
         }
         return file.isPresent() ? file.get().content().devices() : DeviceRules.NONE;
+    }
+
+    /** Returns the topic names of the trackers' events. Empty on a field edge, which does not know their rules. */
+    public Optional<EventTopics> eventTopics() {
+        return stored.map(follower -> new EventTopics(follower.current().rules()));
     }
 
     /** Returns the number of the stored version in use, or 0 if there is none. */

@@ -37,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -189,6 +190,24 @@ class NamedSubscriptionIT {
         assertThat(FieldStack.subscribe(client, IN + "depot/enter/$hereabouts/#")
                         .reason())
                 .contains("cannot be applied to the tracker's events");
+    }
+
+    @Test
+    void shouldWarnOfEventsThatNoRuleCausesAndSuggestOnlyWhatIsGranted() {
+        String warning = "no rule causes events on '$hereabouts/events/ovens/#'";
+
+        assertThat(warningAbout(open, "oven/#")).isEmpty();
+        assertThat(warningAbout(open, "ovens/#")).isEqualTo(warning + " (did you mean '$hereabouts/events/oven/#'?)");
+        assertThat(warningAbout(secured, "ovens/#")).isEqualTo(warning);
+        assertThat(warningAbout(secured, "open/slient")).endsWith("open/silent'?)");
+    }
+
+    private String warningAbout(Edge edge, String events) {
+        return stack.client(edge.port(), UUID.randomUUID().toString())
+                .subscribe(TrackerTopics.EVENTS + events, QOS_1)
+                .getReasonString()
+                .map(Object::toString)
+                .orElse("");
     }
 
     @Test
@@ -476,7 +495,7 @@ class NamedSubscriptionIT {
                 roles:
                   reader:
                     permissions: [%s]
-                    subscribe: [{topics: ['public/#', '+/events/#', '$hereabouts/events/open/#']}]
+                    subscribe: [{topics: ['public/#', '+/events/#', '$hereabouts/events/open/#', '$hereabouts/+/ovens/#']}]
                 """;
         Path next = Files.writeString(directory.resolve("next"), yaml.formatted(permission));
         return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
@@ -493,7 +512,7 @@ class NamedSubscriptionIT {
 
     /** Stores the definitions in Kafka, and in a file for a field edge. */
     private void storeRules() throws IOException {
-        StringBuilder yaml = new StringBuilder("subscriptions:\n");
+        StringBuilder yaml = new StringBuilder("silence: {open: {after: 60}, oven: {after: 60}}\nsubscriptions:\n");
         names.forEach((name, properties) -> yaml.append("  " + name + ": " + properties + "\n"));
         Files.move(Files.writeString(directory.resolve("next"), yaml), file(), StandardCopyOption.ATOMIC_MOVE);
         long version = store.set(yaml.toString(), "").number();

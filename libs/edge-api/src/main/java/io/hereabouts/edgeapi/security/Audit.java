@@ -66,6 +66,13 @@ public final class Audit {
         }
     }
 
+    /** Logs an accepted subscription that will receive nothing under the current rules. */
+    public void subscribedToUnknownEvents(String client, String topicFilter) {
+        if (mayLog("lines")) {
+            LOG.warn("client {} subscribed to {}, but no rule causes such events", quoted(client), quoted(topicFilter));
+        }
+    }
+
     /** Logs that a user has stored a new version of the rules. The rate limit never suppresses this line. */
     public void rulesChanged(String user, String address, long version, String change) {
         LOG.warn(
