@@ -55,7 +55,9 @@
     <!-- The directory of the public data sets. A test that needs a missing data set is skipped. -->
     <hereabouts.data>${maven.multiModuleProjectDirectory}/../shared/data</hereabouts.data>
     <skipITs>false</skipITs>
-    <!-- To save time, Error Prone and NullAway analyze the tests only in the profile "full". -->
+    <!-- To save time, only the profile "full" analyzes the tests, and runs the checks that Error Prone rates as
+         warnings. -->
+    <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.excluded.paths>.*/(target/generated-.*|src/test)/.*</errorprone.excluded.paths>
     <!-- Jazzer instruments classes only while it fuzzes, because that would slow down the other tests in the JVM. -->
     <fuzzing>false</fuzzing>
@@ -428,7 +430,7 @@
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.excluded.paths} -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepExcludedPaths:${errorprone.excluded.paths} -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -508,9 +510,10 @@
       <properties>
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>5400</it.timeout.seconds>
+        <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
         <errorprone.excluded.paths>.*/target/generated-.*/.*</errorprone.excluded.paths>
         <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300 -Dhereabouts.sessions.seeds=6
-          -Dhereabouts.history.outage-seconds=300</test.jvm.args>
+          -Dhereabouts.history.outage-seconds=300 -Dhereabouts.test.scale=4</test.jvm.args>
       </properties>
       <build>
         <plugins>
@@ -667,7 +670,7 @@
           -Dhereabouts.retained.rounds=420 -Dhereabouts.world.swaps=100 -Dhereabouts.sessions.seeds=6
           -Dhereabouts.chaos.rate=300 -Dhereabouts.chaos.devices=5000 -Dhereabouts.chaos.moves=1000
           -Dhereabouts.chaos.broker-minutes=3 -Dhereabouts.webhook.outage-seconds=300
-          -Dhereabouts.history.outage-seconds=300</test.jvm.args>
+          -Dhereabouts.history.outage-seconds=300 -Dhereabouts.test.scale=4</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>
         <it.timeout.seconds>43200</it.timeout.seconds>
       </properties>

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.testkit.fuzz.Trials;
 import io.hereabouts.world.ChangeSet;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -118,7 +119,9 @@ class TrackerSimulationTest {
     private long lastOutageAt;
 
     static LongStream seeds() {
-        return LongStream.of(1, 2, 3, Long.getLong("hereabouts.tracker.seed", new Random().nextLong()));
+        return LongStream.concat(
+                LongStream.rangeClosed(1, Trials.scaled(1)),
+                LongStream.of(Long.getLong("hereabouts.tracker.seed", new Random().nextLong())));
     }
 
     @BeforeEach

@@ -16,6 +16,7 @@ import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StoredAdmission;
+import io.hereabouts.testkit.fuzz.Trials;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class HandOverSimulationTest {
 
-    private static final int STEPS = 20_000;
+    private static final int STEPS = Trials.scaled(7_000);
     private static final int MAX_SETTLING_STEPS = 2_000_000;
 
     /** The faults that a run may inject, in addition to lost connections and router failovers. */

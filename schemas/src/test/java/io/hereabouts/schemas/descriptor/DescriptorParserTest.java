@@ -9,6 +9,7 @@ import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Reference;
+import io.hereabouts.testkit.fuzz.Trials;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -140,7 +141,7 @@ class DescriptorParserTest {
     void shouldRefuseCorruptTextWithNothingButARefusal() {
         SplittableRandom random = new SplittableRandom(23);
         int refused = 0;
-        for (int i = 0; i < 8_000; i++) {
+        for (int i = 0; i < Trials.scaled(2_000); i++) {
             StringBuilder text = new StringBuilder(RandomDescriptors.next(random));
             for (int n = random.nextInt(4); n > 0; n--) {
                 int at = random.nextInt(text.length());

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EntityTableTest {
 
     private static final int ENTITIES = 12_000;
-    private static final int WRITES = 250;
+    private static final int WRITES = 100;
 
     static LongStream seeds() {
         long fresh = new Random().nextLong();

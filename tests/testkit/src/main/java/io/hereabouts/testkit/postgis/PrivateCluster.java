@@ -176,6 +176,8 @@ public final class PrivateCluster implements AutoCloseable {
                 directory.resolve("log"),
                 "-o",
                 "-p " + port + " -k " + directory + " -c listen_addresses=127.0.0.1 -c max_connections=300 -c fsync=off"
+                        // Without preloading, each connection would load the libraries of PostGIS again.
+                        + " -c shared_preload_libraries=postgis-3"
                         + " -c synchronous_commit=off -c full_page_writes=off -c shared_buffers=" + SHARED_BUFFERS);
     }
 
