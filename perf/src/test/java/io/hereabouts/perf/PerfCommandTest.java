@@ -22,11 +22,11 @@ import picocli.CommandLine.Option;
 
 class PerfCommandTest {
 
-    private static final CommandLine HEREABOUTS = Hereabouts.commandLine(PerfCommand.class);
+    private final CommandLine hereabouts = Hereabouts.commandLine(PerfCommand.class);
     private final StringWriter err = new StringWriter();
 
     private int perf(String arguments) {
-        return HEREABOUTS.setErr(new PrintWriter(err, true)).execute(("perf " + arguments).split(" ", -1));
+        return hereabouts.setErr(new PrintWriter(err, true)).execute(("perf " + arguments).split(" ", -1));
     }
 
     private static Stream<CommandLine> withSubcommands(CommandLine command) {
@@ -37,14 +37,14 @@ class PerfCommandTest {
 
     @Test
     void shouldShowExamplesThatParseInTheHelpOfEveryCommand() {
-        CommandLine perf = Objects.requireNonNull(HEREABOUTS.getSubcommands().get("perf"));
+        CommandLine perf = Objects.requireNonNull(hereabouts.getSubcommands().get("perf"));
         for (CommandLine command : withSubcommands(perf).toList()) {
             String help = command.getUsageMessage(CommandLine.Help.Ansi.OFF);
             List<CommandLine> invoked = help.lines()
                     .dropWhile(line -> !line.equals("Examples:"))
                     .skip(1)
                     .map(example -> example.replaceFirst(" *hereabouts ", "").split(" ", -1))
-                    .flatMap(arguments -> HEREABOUTS.parseArgs(arguments).asCommandLineList().stream())
+                    .flatMap(arguments -> hereabouts.parseArgs(arguments).asCommandLineList().stream())
                     .toList();
 
             assertThat(invoked).as(help).contains(command);
