@@ -122,28 +122,15 @@ public final class Mft implements Protocol {
     @Override
     public void subscribe(String subscriber, Set<Filter> filters) {
         Route route = route(subscriber);
-        List<Filter> added =
-                filters.stream().filter(each -> !route.filters.contains(each)).toList();
-        List<Filter> removed =
-                route.filters.stream().filter(each -> !filters.contains(each)).toList();
-        removed.forEach(route.filters::remove);
-        route.filters.addAll(added);
+        route.filters.clear();
+        route.filters.addAll(filters);
         boolean takesOver = route.attachment != Route.Attachment.HOST && route.stamp.t() > 0;
         route.stamp = Stamp.of(route.stamp.t() + (takesOver ? TAKEOVER_STEP : 1));
         route.next = subscriber;
         route.attachment = Route.Attachment.HOST;
-        Stamp sent = route.stamp.after(1);
-        if (added.size() + removed.size() > 1) {
-            flood(route.toBSub(), id);
-        } else if (!added.isEmpty()) {
-            flood(new Message.Sub(subscriber, added.get(0), sent), id);
-        } else {
-            flood(
-                    removed.isEmpty()
-                            ? new Message.Mig(subscriber, sent)
-                            : new Message.Uns(subscriber, removed.get(0), sent),
-                    id);
-        }
+        // A SUB or UNS would give the newest stamp to a broker that still lacks earlier filters, as after a merge. That
+        // broker would then ignore the BSUB that brings those filters, because its stamp is no newer.
+        flood(route.toBSub(), id);
         flush(route);
     }
 

@@ -156,6 +156,28 @@ class MftTest {
         assertThat(group.sent).containsExactly("b2>b1 BMig", "b1>b2 BQuery", "b2>b1 BSub");
     }
 
+    /** The second subscription reaches b2 between the BMIG of b3 and the answer to the BQUERY of b2. */
+    @Test
+    void shouldQueueForEarlierFiltersOfASubscriberThatSubscribesWhileItsBrokerJoins() {
+        SimulatedGroup group = group(1, "b1", "b2", "b3");
+        Filter early = Filter.of("early", "");
+        group.link("b1", "b2");
+        broker(group, "b3").subscribe("s", Set.of(early));
+        group.run(2_000);
+        group.link("b2", "b3");
+        broker(group, "b3").received("b2", new Message.Heartbeat("b1", 0, 1, "b1"));
+        broker(group, "b3").subscribe("s", Set.of(early, Filter.of("late", "")));
+        group.settle();
+
+        group.cut("b2", "b3");
+        Entry missed = group.node("b1").publish("early");
+        group.settle();
+        group.link("b2", "b3");
+        group.run(15_000);
+
+        assertThat(group.node("b3").delivered).containsExactly(Map.entry("s", missed));
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void shouldDeliverWhatWasQueuedOnBothSidesOfASplit(int seed) {
