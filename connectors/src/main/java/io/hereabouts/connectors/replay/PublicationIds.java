@@ -9,11 +9,11 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Computes the {@code publication-id} of replayed rows. An id is the first 16 bytes of the SHA-256 of the file name,
- * the line number, the entity, the topic name and the line's bytes.
+ * Computes the {@code publication-id} of replayed rows. An id is the first 16 bytes of the SHA-256 of the origin, the
+ * line number, the entity, the topic name and the row's content.
  *
  * <p>Replaying the same row again therefore gives the same id, so that subscribers can deduplicate. An edited row gets
- * a new id. Moving or gzipping the file does not change the ids. Not thread-safe.
+ * a new id, and so does an equal row in another line. Not thread-safe.
  */
 final class PublicationIds {
 
@@ -25,19 +25,19 @@ final class PublicationIds {
     /**
      * Creates the generator for one file or one Kafka partition.
      *
-     * @param origin the file's name without directory and {@code .gz}; or the name of a Kafka partition, whose offsets
-     *     are then used as line numbers
+     * @param origin the columns that the mapping takes from the file's name, so that any other renaming keeps the ids;
+     *     or the name of a Kafka partition, whose offsets are then used as line numbers
      */
     PublicationIds(String origin) {
         this.origin = origin.getBytes(StandardCharsets.UTF_8);
     }
 
-    String of(long lineNumber, EntityId entity, TopicName topic, byte[] line) {
+    String of(long lineNumber, EntityId entity, TopicName topic, byte[] content) {
         part(origin);
         sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(0, lineNumber));
         part(entity.bytes());
         part(topic.value().getBytes(StandardCharsets.UTF_8));
-        part(line);
+        part(content);
         return HexFormat.of().formatHex(sha256.digest(), 0, BYTES);
     }
 

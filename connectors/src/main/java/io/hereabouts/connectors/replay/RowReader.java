@@ -50,7 +50,7 @@ final class RowReader implements Readings {
                 .onMalformedInput(CodingErrorAction.REPORT)
                 .onUnmappableCharacter(CodingErrorAction.REPORT);
         this.ofName = mapping.fileColumns().of(file);
-        this.ids = new PublicationIds(FileColumns.bareName(file));
+        this.ids = new PublicationIds(String.join("/", ofName.values()));
         this.parser = parser();
     }
 
@@ -156,7 +156,8 @@ final class RowReader implements Readings {
             throw new BadLineException(
                     Kind.TOO_LONG, "line is longer than " + ByteLines.MAX_BYTES + " bytes, the rest is cut off");
         }
-        Row row = parser.parse(text(line));
+        String text = text(line);
+        Row row = parser.parse(text);
         if (!ofName.isEmpty()) {
             row = new RowOfFile(ofName, row);
         }
@@ -175,7 +176,8 @@ final class RowReader implements Readings {
         if (location != null && location.isNoFix()) {
             listener.warning(file, lines.number(), RowWarning.NO_FIX);
         }
-        String id = ids.of(lines.number(), entity, topic, line);
+        // The payload distinguishes equal lines of two files that have different headers or mappings.
+        String id = ids.of(lines.number(), entity, topic, (text + '\n' + payload).getBytes(StandardCharsets.UTF_8));
         return new Reading(time.millis(), index, lines.number(), entity, topic, id, payload, location);
     }
 

@@ -91,6 +91,30 @@ class ReplayTest extends InMemoryReplay {
     }
 
     @Test
+    void shouldKeepThePublicationIdsOfARenamedFile() throws Exception {
+        Path file = file("mq;tag;stunde;q;v;ort", "A;01.03.2024;0;1;1;x");
+
+        run(config(file, MAPPING));
+        run(config(Files.move(file, directory.resolve("renamed.csv")), MAPPING));
+
+        assertThat(sink.ids()).hasSize(2).containsOnly(sink.ids().get(0));
+    }
+
+    @Test
+    void shouldGiveEqualLinesOtherPublicationIdsIfTheHeaderOrTheFileNameChangesTheirMeaning() throws Exception {
+        String mapping =
+                """
+                {"entity": "gate", "topic": "gate", "fileName": "(?<day>.{10}).*", "payload": {"columns": ["in"]},
+                 "time": {"columns": ["day", "hour"], "format": "yyyy-MM-dd H", "zone": "UTC"}}""";
+
+        run(config(file("2024-03-01-a.csv", "hour,in,out", "8,1,2"), mapping));
+        run(config(file("2024-03-01-b.csv", "hour,out,in", "8,1,2"), mapping));
+        run(config(file("2024-03-02-a.csv", "hour,in,out", "8,1,2"), mapping));
+
+        assertThat(sink.ids()).hasSize(3).doesNotHaveDuplicates();
+    }
+
+    @Test
     void shouldReadNdjsonWithFieldsPointersAndTheNameOfTheFile() throws Exception {
         Path file = directory.resolve("sensors-42.ndjson.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {

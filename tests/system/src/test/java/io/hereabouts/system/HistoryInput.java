@@ -10,7 +10,6 @@ import io.hereabouts.testkit.data.PublishedData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -124,11 +123,7 @@ record HistoryInput(List<PhysicalEntity> world, List<String[]> positions, List<S
                 Stream.concat(Stream.of(HEADER), readings.stream()).toList());
         Mapping mapping = Mapping.load(Path.of("../../docs/examples/berlin-verkehrsdetektion.json"));
         Austin.replay(file, mapping, cluster.kafka, cluster.topics).join();
-        // The name of a file is part of its publication ids, so it must be the same in a second replay.
-        Path buses = Files.move(
-                Austin.write(positions, directory),
-                directory.resolve("buses.csv"),
-                StandardCopyOption.REPLACE_EXISTING);
+        Path buses = Austin.write(positions, directory);
         Austin.replay(
                         buses,
                         Mapping.load(Path.of("../../docs/examples/austin-buses.json")),
