@@ -77,6 +77,12 @@
       <version>1.3.0</version>
       <optional>true</optional>
     </dependency>
+    <!-- A module that uses AsyncApi declares this library too. -->
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- The shared Kafka broker (see the profile shared-services) logs through Logback. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.micrometer.core.instrument.Gauge;
@@ -87,6 +88,7 @@ class FlowControlIT {
             reader.resumeSession(0);
             await().until(() -> reader.received().size() == 10);
             assertThat(reader.received())
+                    .allSatisfy(MqttPackets::assertDocumented)
                     .flatMap(each -> propertyValues(each, "messages-lost"))
                     .containsExactly("90");
         }

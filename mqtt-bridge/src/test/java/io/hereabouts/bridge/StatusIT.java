@@ -74,6 +74,7 @@ class StatusIT {
                 .allSatisfy(json -> assertThat(json).startsWith("{\"neighborhood\":\"" + zoneId + "\"")));
         assertThat(client.payloads())
                 .zipSatisfy(List.of(states), (json, state) -> assertThat(json).contains("\"state\":\"" + state + "\""));
+        client.received().forEach(MqttPackets::assertDocumented);
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.docs.AsyncApi;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
@@ -324,7 +325,11 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     List<Publication> eventRecords() throws Exception {
         List<Publication> events = new ArrayList<>();
         for (TestRecord<String, byte[]> record : read(TOPICS.events())) {
-            events.add(Framing.decode(record.value(), Publication.class));
+            Publication event = Framing.decode(record.value(), Publication.class);
+            if (TrackerTopics.isEvent(event.getTopic())) {
+                AsyncApi.verify(event.getTopic(), Map.of(), payload(event).toString());
+            }
+            events.add(event);
         }
         return events;
     }

@@ -20,6 +20,7 @@ import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.testkit.docs.AsyncApi;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -382,6 +383,7 @@ class AdministrationIT {
         await().untilAsserted(() -> assertThat(office.payloads()).containsExactly("POINT (1 1)"));
         await().untilAsserted(() -> assertThat(confined.payloads())
                 .containsExactly("{\"event\":\"exit\",\"entity\":\"car/2\",\"time\":\"" + time + "\"}"));
+        AsyncApi.verifyPayload("RedactedEvent", confined.payloads().get(0));
         assertThat(confined.received().element().getUserProperties().asList())
                 .map(property -> property.getName().toString())
                 .containsExactlyInAnyOrder("entity", "detect", "event-time", "publication-id");

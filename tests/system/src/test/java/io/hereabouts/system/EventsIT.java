@@ -313,6 +313,7 @@ class EventsIT {
         Mqtt5Publish publish = Objects.requireNonNull(
                 client.received().poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "nothing has arrived");
         assertThat(propertyValues(publish, "detect")).containsExactly(events);
+        MqttPackets.assertDocumented(publish);
         return publish;
     }
 }

@@ -244,6 +244,7 @@ class NamedSubscriptionIT {
                 .flatMap(MqttTestClient::payloads)
                 .containsExactlyInAnyOrderElementsOf(buses));
         assertThat(List.of(one, other)).allSatisfy(member -> assertThat(member.received())
+                .allSatisfy(MqttPackets::assertDocumented)
                 .map(each -> each.getTopic().toString())
                 .containsOnly(IN + "paris/shared"));
     }

@@ -9,6 +9,7 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,15 +17,20 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Collects the payloads of the tracker's events for a subscriber, deduplicated by publication id. Thread-safe. */
+/**
+ * Collects the payloads of the tracker's events for a subscriber, deduplicated by publication id. Reading them fails if
+ * an event violates the AsyncAPI document. Thread-safe.
+ */
 final class TrackerEvents implements Consumer<Mqtt5Publish> {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Map<String, JsonNode> byPublicationId = new LinkedHashMap<>();
+    private final List<Mqtt5Publish> unchecked = new ArrayList<>();
 
     @Override
     public synchronized void accept(Mqtt5Publish publish) {
+        unchecked.add(publish);
         try {
             byPublicationId.putIfAbsent(
                     MqttPackets.propertyValue(publish, "publication-id"), JSON.readTree(publish.getPayloadAsBytes()));
@@ -34,6 +40,8 @@ final class TrackerEvents implements Consumer<Mqtt5Publish> {
     }
 
     synchronized List<JsonNode> all() {
+        unchecked.forEach(MqttPackets::assertDocumented);
+        unchecked.clear();
         return List.copyOf(byPublicationId.values());
     }
 

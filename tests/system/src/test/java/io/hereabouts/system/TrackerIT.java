@@ -204,6 +204,7 @@ class TrackerIT {
 
         Map<String, List<String>> detected = new HashMap<>();
         for (Mqtt5Publish publish : detecting.received()) {
+            MqttPackets.assertDocumented(publish);
             for (String event : MqttPackets.propertyValues(publish, "detect")) {
                 detected.computeIfAbsent(MqttPackets.propertyValue(publish, "entity"), absent -> new ArrayList<>())
                         .add(MqttPackets.propertyValue(publish, "event-time") + " " + event);

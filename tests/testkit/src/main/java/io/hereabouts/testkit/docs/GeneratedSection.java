@@ -48,7 +48,7 @@ public final class GeneratedSection {
     }
 
     /** Searches upwards, because tests run in the directory of their module. */
-    private static Path locate(String page) {
+    static Path locate(String page) {
         for (Path directory = Path.of("").toAbsolutePath(); directory != null; directory = directory.getParent()) {
             if (Files.exists(directory.resolve(page))) {
                 return directory.resolve(page);

@@ -5,10 +5,13 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
+import io.hereabouts.testkit.docs.AsyncApi;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,5 +67,14 @@ public final class MqttPackets {
     /** Returns the value of the first user property with this name, or null if there is none. */
     public static @Nullable String propertyValue(Mqtt5Publish publish, String name) {
         return propertyValues(publish, name).stream().findFirst().orElse(null);
+    }
+
+    /** Fails unless the {@link AsyncApi} document describes a received message, and all of its user properties. */
+    public static void assertDocumented(Mqtt5Publish publish) {
+        Map<String, List<String>> properties = publish.getUserProperties().asList().stream()
+                .map(property -> property.getName().toString())
+                .distinct()
+                .collect(Collectors.toMap(name -> name, name -> propertyValues(publish, name)));
+        AsyncApi.verify(publish.getTopic().toString(), properties, payload(publish));
     }
 }
