@@ -11,6 +11,7 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
 import com.hivemq.client.mqtt.mqtt5.message.publish.pubrec.Mqtt5PubRec;
@@ -29,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that each refusal of a packet has a reason code and a reason string, and leaves no state behind. */
@@ -283,6 +286,24 @@ class RefusalsIT {
         assertThat(STACK.count("hereabouts.edge.refused", "packet", "connect", "reason", counted))
                 .isEqualTo(before + 1);
         assertThat(STACK.wills()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"upgrade-qos, True, true", "upgrade-qos, 0, false", "event-time, true, always"})
+    void shouldRefuseAnUnknownValueInAConnectAndNameAValidOne(String name, String wrong, String right) {
+        try (MqttTestClient client = MqttTestClient.create(EDGE.port(), "options")) {
+            Function<String, Mqtt5ConnAck> connect = value -> client.blocking()
+                    .connectWith()
+                    .userProperties(MqttPackets.userProperties(name, value))
+                    .send();
+
+            Mqtt5ConnAck refusal = catchThrowableOfType(Mqtt5ConnAckException.class, () -> connect.apply(wrong))
+                    .getMqttMessage();
+
+            assertThat(refusal.getReasonCode().getCode()).isEqualTo(0x83);
+            assertThat(refusal.getReasonString().orElseThrow().toString()).contains(name, right);
+            assertThat(connect.apply(right).getReasonCode().getCode()).isZero();
+        }
     }
 
     @Test

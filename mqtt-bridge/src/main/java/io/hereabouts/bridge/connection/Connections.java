@@ -29,6 +29,7 @@ import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -160,10 +161,11 @@ public final class Connections implements AutoCloseable {
         String owner =
                 security.owner(client.admission().flatMap(Admission::user)).orElse(null);
         var identity = new ClientConnection.Identity(owner, client.storedAdmission());
-        boolean wantsEventTimes =
-                packet.properties().values(config.names().eventTime()).contains(EventTimeProperty.ALWAYS);
-        boolean upgradesQos =
-                packet.properties().values(config.names().upgradeQos()).contains("true");
+        boolean wantsEventTimes = readOption(packet, config.names().eventTime(), EventTimeProperty.ALWAYS)
+                .isPresent();
+        boolean upgradesQos = readOption(packet, config.names().upgradeQos(), "true", "false")
+                .map(Boolean::parseBoolean)
+                .orElse(false);
         return new Connection(
                 client,
                 transport,
@@ -176,6 +178,21 @@ public final class Connections implements AutoCloseable {
                 refusals,
                 loop,
                 clock);
+    }
+
+    /**
+     * Returns the value of an optional user property. An unknown value is refused, because a client whose
+     * {@code upgrade-qos} was ignored would lose messages without notice.
+     */
+    private static Optional<String> readOption(ConnectPacket packet, String name, String... allowed) {
+        List<String> values = packet.properties().values(name);
+        if (!List.of(allowed).containsAll(values)) {
+            throw new DeniedException(
+                    "user_property",
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                    name + ": expected '" + String.join("' or '", allowed) + "'");
+        }
+        return values.stream().findFirst();
     }
 
     private void checkFieldEdge(Client client) {
