@@ -49,7 +49,7 @@ public record UserTopic(String name, boolean create) {
             if (!create) {
                 throw new ConnectorException("Kafka topic " + name + " does not exist; create it, or add --create");
             }
-            create(admin, new NewTopic(name, topics.partitions(), topics.replicationFactor()));
+            create(admin, new NewTopic(name, topics.partitions(), TopicAdmin.replicationOfNewTopics(admin, topics)));
             LOG.warn(
                     "Kafka topic {} did not exist; created it with {} {}",
                     name,

@@ -98,7 +98,7 @@ public final class Durability {
         if (brokers.size() == 1) {
             lines.add("Kafka has one broker: acknowledged data is lost if its disk fails; use three"
                     + " brokers in production");
-        } else if (catalogue.replicationFactor() == 1) {
+        } else if (TopicAdmin.replicationOfNewTopics(admin, catalogue) == 1) {
             lines.add("topics.replication is 1: each Kafka topic created from now on is lost if one broker is lost;"
                     + " set it to 3");
         }

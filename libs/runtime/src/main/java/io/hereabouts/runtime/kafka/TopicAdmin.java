@@ -99,7 +99,7 @@ public final class TopicAdmin implements AutoCloseable {
      * @throws TopicRefusedException if Kafka refuses a missing Kafka topic, in which case none is created, or a probe
      */
     public List<String> create(Collection<TopicSpec> topics) throws InterruptedException, ExecutionException {
-        List<String> created = new TopicCreation(admin, catalogue.replicationFactor(), warnings).run(topics);
+        List<String> created = new TopicCreation(admin, replicationOfNewTopics(admin, catalogue), warnings).run(topics);
         List<TopicPartition> toProbe = new ArrayList<>();
         for (TopicSpec topic : topics) {
             toProbe.addAll(
@@ -196,6 +196,28 @@ public final class TopicAdmin implements AutoCloseable {
             current.edgeOf(name).map(current::deliveriesOf).ifPresent(topics::add);
         }
         return topics;
+    }
+
+    /**
+     * Returns the replication factor for new Kafka topics. If {@code topics.replication} has its default of 1, that is
+     * the factor of the existing Kafka topic {@code generations}. An edge or a partition expansion that was started
+     * without the setting would otherwise put acknowledged messages on a single broker. Thread-safe.
+     */
+    public static short replicationOfNewTopics(Admin admin, TopicCatalogue topics)
+            throws InterruptedException, ExecutionException {
+        if (topics.replicationFactor() > 1) {
+            return topics.replicationFactor();
+        }
+        try {
+            return describe(admin, topics.generations())
+                    .map(topic -> (short) topic.partitions().get(0).replicas().size())
+                    .orElse(topics.replicationFactor());
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthorizationException) {
+                return topics.replicationFactor();
+            }
+            throw e;
+        }
     }
 
     /** Returns whether the ACLs allow the caller to create this Kafka topic. Changes nothing. Thread-safe. */

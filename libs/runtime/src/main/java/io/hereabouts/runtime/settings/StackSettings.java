@@ -226,10 +226,7 @@ public interface StackSettings {
         @WithDefault("10s")
         Duration publishTimeout();
 
-        /**
-         * The maximum time that a SUBACK waits for the resolver and the routers. The wait is also limited to half of
-         * the client's Keep Alive.
-         */
+        /** The maximum time that a SUBACK waits for the resolver and the routers. */
         @WithDefault("15s")
         Duration subscribeTimeout();
 
