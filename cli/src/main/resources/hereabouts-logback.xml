@@ -12,6 +12,9 @@
   <!-- Kafka would warn about things that the embedded stack does on purpose. -->
   <logger name="org.apache.kafka" level="ERROR"/>
   <logger name="kafka" level="ERROR"/>
+  <!-- Logs a NotControllerException if the embedded controller registers itself while it still replays its log. Kafka
+       retries that request. The error of any other request also reaches the client that has sent it. -->
+  <logger name="kafka.server.ControllerApis" level="OFF"/>
   <!-- Warns about a timestamp that is only milliseconds ahead of the file system clock. -->
   <logger name="LogFutureTimestampLogger" level="ERROR"/>
   <!-- Warns when a consumer asks for the end offsets of partitions that it is about to read. -->
