@@ -1,4 +1,4 @@
-# Weekly pull requests for new versions; see docs/reference/dependencies.md.
+# Weekly pull requests for new versions; see "Dependencies" in CONTRIBUTING.md.
 version: 2
 updates:
   - package-ecosystem: maven
