@@ -85,7 +85,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
      * The reason in the dead letter for a message that takes too much work to test, or that would make the entity's
      * state too large.
      */
-    private static final String TOO_COMPLEX = "too-complex";
+    private static final String TOO_COMPLEX = "too_complex";
 
     private static final String TOO_LARGE = "the entity's state would exceed " + EntityStore.MAX_RECORD_BYTES
             + " bytes, because of too many geofences or alarms at once, or very long topic names";

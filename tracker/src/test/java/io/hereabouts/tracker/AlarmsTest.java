@@ -445,7 +445,7 @@ class AlarmsTest {
 
         tracker.publish("van/7", tracker.message("log", "a".repeat(60_000)));
         assertThat(tracker.eventTopics()).containsExactly("cheap/raised");
-        assertThat(tracker.deadLetterReasons()).containsExactly("too-complex");
+        assertThat(tracker.deadLetterReasons()).containsExactly("too_complex");
 
         tracker.publish("van/7", tracker.message("log", "a".repeat(2_000)));
         assertThat(tracker.eventTopics()).containsExactly("costly/raised");
@@ -493,7 +493,7 @@ class AlarmsTest {
 
         after(50);
         assertThat(send(speed(40).setTopic("fleet/" + "x".repeat(10_000)))).isEmpty();
-        assertThat(tracker.deadLetterReasons()).containsExactly("too-complex");
+        assertThat(tracker.deadLetterReasons()).containsExactly("too_complex");
         assertThat(after(50)).as("the message is still a sign of life").isEmpty();
     }
 }

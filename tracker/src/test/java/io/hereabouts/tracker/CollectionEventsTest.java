@@ -445,7 +445,7 @@ class CollectionEventsTest {
         assertThat(requireNonNull(tracker.states().get("van/7")).getFix()).isNull();
         drive(13.4, 52.5);
 
-        assertThat(tracker.deadLetterReasons()).containsExactly("too-complex");
+        assertThat(tracker.deadLetterReasons()).containsExactly("too_complex");
         assertThat(tracker.eventTopics()).containsExactly("customers/enter/site/12");
     }
 
@@ -472,7 +472,7 @@ class CollectionEventsTest {
 
         tracker.publish("van/7", tracker.replayed(1, 1, 1_000));
 
-        assertThat(tracker.deadLetterReasons()).containsExactly("too-complex");
+        assertThat(tracker.deadLetterReasons()).containsExactly("too_complex");
         assertThat(geofences()).isEmpty();
     }
 }
