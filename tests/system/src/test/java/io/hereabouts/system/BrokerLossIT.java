@@ -2,6 +2,9 @@ package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.kafka.TestKafka;
@@ -31,7 +34,12 @@ class BrokerLossIT {
                 Cluster cluster = new Cluster(directory, kafka.bootstrapServers(), topics)) {
             cluster.startResolver(cluster.newWorld(Cluster.CITY));
             cluster.startRouter();
-            int[] ports = {cluster.startEdge("edge").port()};
+            // The edge is not told the replication factor, so its own Kafka topic must inherit that of the others.
+            TopicCatalogue defaults = new TopicCatalogue("hereabouts.", 3, (short) 1, Duration.ofDays(1));
+            EdgeConfig edge = EdgeConfig.builder(EdgeId.of("edge"), cluster.kafka, defaults)
+                    .listen("127.0.0.1", 0)
+                    .build();
+            int[] ports = {cluster.add(Edge.launch(edge, cluster.meters)).port()};
             CityLoad load = cluster.add(new CityLoad(
                     cluster, Cluster.CITY, CityClients.Weight.LIGHT, 1, ports, () -> CityLoad.drops(cluster.meters)));
             LoadRun run = cluster.add(load.begin(50, load.connectPublishers(ports)));

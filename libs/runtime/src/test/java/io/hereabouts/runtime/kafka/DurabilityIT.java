@@ -3,7 +3,6 @@ package io.hereabouts.runtime.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import java.time.Duration;
@@ -66,7 +65,6 @@ class DurabilityIT {
                     .all()
                     .get();
             assertWarnings(kafka, 3);
-            assertNewTopicInheritsReplication(kafka, admin);
 
             admin.createTopics(List.of(
                             topic(ours + "a", 1, Map.of()),
@@ -90,28 +88,6 @@ class DurabilityIT {
                     ours + "d: unclean.leader.election.enable is true",
                     ours + "e: retention.bytes is 1000");
         }
-    }
-
-    private static void assertNewTopicInheritsReplication(TestKafka kafka, Admin admin) throws Exception {
-        TopicCatalogue defaults = catalogue(kafka, 1);
-        admin.createTopics(List.of(topic(defaults.generations(), 3, Map.of())))
-                .all()
-                .get();
-        assertWarnings(kafka, 1);
-
-        var deliveries = defaults.deliveriesOf(EdgeId.of("edge"));
-        try (TopicAdmin topics = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), defaults)) {
-            // This returns only when the replicas on all brokers have acknowledged a probe, and so know the topic.
-            topics.create(List.of(defaults.generationsTopic()));
-            topics.create(List.of(deliveries));
-        }
-        assertThat(admin.describeTopics(List.of(deliveries.name()))
-                        .allTopicNames()
-                        .get()
-                        .values())
-                .singleElement()
-                .satisfies(topic ->
-                        assertThat(topic.partitions().get(0).replicas()).hasSize(3));
     }
 
     /**
