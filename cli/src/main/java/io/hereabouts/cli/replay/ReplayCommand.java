@@ -55,9 +55,11 @@ import picocli.CommandLine.Spec;
                     + " damaged, or if no line was valid. It is 2 if an option, the mapping or a file is wrong."
         },
         footer = {
-            "# Guess a mapping, then replay an hour of data in each minute.",
+            "# Replay an hour of data in each minute.",
+            "hereabouts replay readings.csv --speed 60",
+            "# Save the guessed mapping, so that you can correct it first.",
             "hereabouts replay readings.csv --guess-mapping > mapping.json",
-            "hereabouts replay readings.csv --mapping mapping.json --speed 60",
+            "hereabouts replay readings.csv --mapping mapping.json",
             "# A GPX track needs no mapping.",
             "hereabouts replay walk.gpx --speed 1"
         })
@@ -79,7 +81,7 @@ public final class ReplayCommand implements Callable<Integer> {
     @Option(
             names = "--mapping",
             paramLabel = "FILE",
-            description = "JSON file that maps the columns to topic name, entity, time and payload; not needed for GPX")
+            description = "JSON file that maps the columns to topic name, entity, time and payload; guessed by default")
     private @Nullable Path mapping;
 
     @Option(
@@ -142,10 +144,17 @@ public final class ReplayCommand implements Callable<Integer> {
         if (mapping != null) {
             throw new InputException("give either --mapping or --guess-mapping, but not both");
         }
+        print(guess(file), spec.commandLine().getOut());
+    }
+
+    private void print(MappingGuess guess, PrintWriter out) {
+        out.println(guess.json());
+        guess.doubts().forEach(doubt -> spec.commandLine().getErr().println("note: " + doubt));
+    }
+
+    private static MappingGuess guess(Path file) throws InputException {
         try {
-            MappingGuess guess = MappingGuess.of(file, ZoneId.systemDefault());
-            spec.commandLine().getOut().println(guess.json());
-            guess.doubts().forEach(doubt -> spec.commandLine().getErr().println("note: " + doubt));
+            return MappingGuess.of(file, ZoneId.systemDefault());
         } catch (InvalidFileException e) {
             throw new InputException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -223,8 +232,7 @@ public final class ReplayCommand implements Callable<Integer> {
 
     private Mapping mapping() throws InputException {
         if (mapping == null && files.stream().anyMatch(file -> LineFormat.of(file) != LineFormat.GPX)) {
-            throw new InputException(
-                    "--mapping: is required unless all files are GPX (.gpx); --guess-mapping prints one to begin with");
+            return guessedMapping(files.get(0));
         }
         try {
             return mapping == null ? Mapping.gpx() : Mapping.load(mapping);
@@ -233,6 +241,22 @@ public final class ReplayCommand implements Callable<Integer> {
         } catch (InvalidMappingException e) {
             throw new InputException("--mapping " + mapping + ": " + e.getMessage());
         }
+    }
+
+    /** Guesses and prints a mapping. An ambiguous guess is refused, because publications cannot be taken back. */
+    private Mapping guessedMapping(Path file) throws InputException {
+        if (files.stream().map(LineFormat::of).distinct().count() > 1) {
+            throw new InputException("--mapping: cannot be guessed for files of different formats");
+        }
+        MappingGuess guess = guess(file);
+        PrintWriter err = spec.commandLine().getErr();
+        err.println(file.getFileName() + ": guessed this --mapping");
+        print(guess, err);
+        if (guess.isAmbiguous()) {
+            throw new InputException("nothing was published, because the guess is uncertain; check the mapping above,"
+                    + " save it, and give it as --mapping FILE");
+        }
+        return guess.mapping();
     }
 
     private void print(ReplayReport report) {

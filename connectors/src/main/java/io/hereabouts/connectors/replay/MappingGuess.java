@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param json the mapping in the format of {@link Mapping#parse}, with one top-level key on each line
  * @param doubts the uncertain guesses that the user should check, as whole sentences
+ * @param isAmbiguous whether the rows leave open which entity or which date they are about
  */
-public record MappingGuess(String json, List<String> doubts) {
+public record MappingGuess(Mapping mapping, String json, List<String> doubts, boolean isAmbiguous) {
 
     private static final Pattern JSON_ARRAY = Pattern.compile("\\s*+\\[\\s*+\\{");
 
@@ -63,6 +64,7 @@ public record MappingGuess(String json, List<String> doubts) {
         if (distinctRows(table, used) < 0.99 * distinctRows(table, table.columns())) {
             doubts.add("Different rows have the same entity and time. Check whether \"entity\" needs a second column.");
         }
+        boolean isEntityInDoubt = !doubts.isEmpty();
         // AIS, which identifies ships by their MMSI, is recorded in UTC.
         boolean isUtc = table.named("utc gmt").anyMatch(time.columns()::contains)
                 || table.named("mmsi").anyMatch(used::contains);
@@ -86,11 +88,11 @@ public record MappingGuess(String json, List<String> doubts) {
 
         String json = format(mapping);
         try {
-            Mapping.parse(json);
+            return new MappingGuess(
+                    Mapping.parse(json), json, List.copyOf(doubts), isEntityInDoubt || time.isAmbiguous());
         } catch (InvalidMappingException e) {
             throw new InvalidFileException(file, "cannot be replayed as it is: " + e.getMessage());
         }
-        return new MappingGuess(json, List.copyOf(doubts));
     }
 
     private static long distinctRows(TableSample table, Collection<String> columns) {

@@ -219,15 +219,11 @@ class CommandsIT {
 
     @Test
     @Order(3)
-    void shouldReplayTheExampleOfTheReadme() throws Exception {
-        CommandResult replayed = kafka(
-                "replay",
-                "../../docs/examples/city-readings.csv",
-                "--mapping",
-                "../../docs/examples/city-readings.json",
-                "--json");
+    void shouldReplayWithAGuessedMapping() throws Exception {
+        CommandResult replayed = kafka("replay", "../../docs/examples/city-readings.csv", "--json");
 
         assertThat(replayed.code()).as(replayed.err()).isZero();
+        assertThat(replayed.err()).contains("guessed this --mapping", "\"entity\"");
         assertThat(replayed.json().path("acknowledged").asInt()).isEqualTo(48);
         assertThat(replayed.json().path("bad").asInt()).isZero();
     }

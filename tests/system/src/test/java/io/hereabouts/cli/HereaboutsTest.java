@@ -70,7 +70,8 @@ class HereaboutsTest {
                 "source --from hereabouts.dead-letters --mapping m|the source would read its own output",
                 "source --from a --mapping ../../docs/examples/kafka-readings.json --since 2024-03-01|01T00:00Z",
                 "replay --mapping m.json|FILE",
-                "replay a.csv|--mapping",
+                "replay a.csv|a.csv: cannot be read",
+                "replay a.gpx b.csv|--mapping: cannot be guessed",
                 "replay a.csv --mapping no-such-file|--mapping no-such-file: cannot be read",
                 "world import|give exactly one of: files, --manifest or --sql",
                 "world import no-such-file|no such file",
@@ -119,6 +120,19 @@ class HereaboutsTest {
                 .asString()
                 .startsWith("hereabouts: ")
                 .contains(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sensor_id,time,speed\n1,03/04/2024 08:00,50\n",
+                "sensor_id,time,speed\n1,2024-03-04 08:00,50\n1,2024-03-04 08:00,70\n"
+            })
+    void shouldNotReplayWithAnAmbiguousGuess(String rows, @TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("readings.csv"), rows);
+
+        assertThat(run("replay", file.toString())).isEqualTo(2);
+        assertThat(err.toString()).contains("sensor/{sensor_id}", "nothing was published");
     }
 
     @Test
