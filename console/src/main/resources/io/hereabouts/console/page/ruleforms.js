@@ -168,6 +168,7 @@ export const FORMS = {
         title: 'Arrivals at sites',
         example: 'A van arrives at a depot, or leaves a customer.',
         name: 'arrivals',
+        keys: { properties: ['name'] },
         fields: [
             { name: 'geofences', label: 'Sites', type: 'stages', isRequired: true },
             ...eventFields({ enter: 'arrives', exit: 'leaves', dwell: 'stays', cross: 'passes through' }),
