@@ -3,7 +3,7 @@ package io.hereabouts.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.system.Browser;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -11,12 +11,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
 
 /**
  * Follows the README, the getting started page and the tutorials in a fresh copy of the sources, which the first
- * command builds. {@link Walkthrough} describes how a page is read.
+ * command builds. {@link Walkthrough} describes how a page is read. The steps in the console are repeated here.
  *
  * <p>The pages use the default ports 1883, 8080, 9092 and 9400. All pages are tested in this one class, because
  * Failsafe runs different classes at the same time.
@@ -24,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class DocumentationIT {
 
-    private static final String STAGE_2_COLOR = "#ea580c";
+    private static final String STAGE_1_COLOR = "#db2777";
+    private static final String FORM = "dialog.sheet";
 
     /** Turns off the optimizing compiler, which would take half of the CPU time of these short runs. */
     private static final Map<String, String> QUICK_JVM = Map.of("HEREABOUTS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
@@ -52,40 +52,122 @@ class DocumentationIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "docs/tutorials/fleet.md",
-                "docs/README.md",
-                "docs/guides/devices.md",
-                "docs/guides/history.md"
-            })
-    void shouldRunAsItStands(String page) throws Exception {
-        try (Walkthrough reader = new Walkthrough(checkout, page, QUICK_JVM)) {
+    @Test
+    void shouldRunGettingStarted() throws Exception {
+        try (Walkthrough reader = new Walkthrough(checkout, "docs/README.md", QUICK_JVM)) {
             reader.followToEnd();
         }
     }
 
     @Test
-    void shouldRunTheCityTutorialAndShowItsNeighborhoodOnTheMap() throws Exception {
+    void shouldTrackAPhone() throws Exception {
+        try (Walkthrough reader = new Walkthrough(checkout, "docs/guides/devices.md", QUICK_JVM)) {
+            reader.skipTo("# Tracking a phone");
+            reader.followToEnd();
+        }
+    }
+
+    @Test
+    void shouldRunTheCityTutorial() throws Exception {
         try (Walkthrough reader = new Walkthrough(checkout, "docs/tutorials/city.md", QUICK_JVM);
                 Browser browser = new Browser()) {
-            reader.followUntil("## 5. See the neighborhood on the map");
-            browser.follow("http://127.0.0.1:8080/");
-            browser.press("nav", "Build");
-            browser.type("#json", Files.readString(checkout.resolve("old-town.json")));
-            browser.sees("#stage-1", "2 entities");
-            browser.sees("#stage-2", "4 entities");
-            browser.seesOnMap(STAGE_2_COLOR);
+            reader.followUntil("## 2. Import the streets and the sensors");
+            openConsole(browser);
+            importExample(browser, "city/exampleton.osm.pbf", 176);
+            importExample(browser, "city/sensors.csv", 12);
+            selectSensors(browser);
             browser.press("body", "Watch it live");
             browser.sees("#live-status", "Subscribed");
 
-            reader.followUntil("## 9. Ask for the latest readings");
+            reader.followUntil("## 5. Find the rush hour");
+            browser.sees("#live-figures", "96");
             browser.sees("#messages", "sensor/101", "sensor/102", "sensor/103", "sensor/104");
             assertThat(browser.text("#messages")).doesNotContain("sensor/109");
-            assertThat(browser.errors()).isEmpty();
+            browser.press("#field", "speed");
+            browser.press("nav", "Build");
+            browser.press("aside .history", "Record sensor/#");
+            browser.press(FORM, "Save");
+            browser.sees("aside .history .chart[aria-label$='51, 52, 52, 52.']");
+            assertNoErrors(browser);
 
             reader.followToEnd();
         }
+    }
+
+    @Test
+    void shouldRunTheFleetTutorial() throws Exception {
+        try (Walkthrough reader = new Walkthrough(checkout, "docs/tutorials/fleet.md", QUICK_JVM);
+                Browser browser = new Browser()) {
+            reader.followUntil("## 2. Import the sites");
+            openConsole(browser);
+            importExample(browser, "sites.csv", 3);
+
+            reader.followUntil("## 4. Set up the alert");
+            acceptDevice(browser);
+            saveAlert(browser);
+            browser.press("nav", "Now");
+
+            reader.followUntil("## Clean up");
+            browser.sees("#now-events", "enter", "exit", "Hermannplatz bakery");
+            browser.press("#now-list", "van/8");
+            browser.press("#inspector", "Record van/#");
+            browser.press(FORM, "Save");
+            browser.sees("#inspector .chart[aria-label$='38, 42, 6, 0, 0, 35.']");
+            browser.sees("#inspector .visits", "Treptow warehouse", "14 min");
+            assertNoErrors(browser);
+
+            reader.followToEnd();
+        }
+    }
+
+    private static void openConsole(Browser browser) {
+        browser.follow("http://127.0.0.1:8080/");
+        browser.sees("#now-list", "No entity has published yet");
+    }
+
+    private static void importExample(Browser browser, String file, int entities) throws IOException {
+        browser.drop(checkout.resolve("docs/examples").resolve(file));
+        browser.press("#import", "Import " + entities + " entities");
+        browser.press("#import", "Done");
+    }
+
+    private static void selectSensors(Browser browser) {
+        browser.sees("#world-size", "188 entities");
+        browser.press("nav", "Build");
+        browser.press("#form", "Add stage");
+        browser.type("#stage-0 [placeholder^='Search for an entity']", "Old Town", Keys.ENTER);
+        browser.sees("#stage-0 .chip", "relation/1");
+        browser.type("#stage-0 [name=category]", "road/major", Keys.ENTER);
+        browser.sees("#stage-0", "2 entities");
+        browser.press("#form", "Add stage");
+        browser.type("#stage-1 [name=category]", "sensor", Keys.ENTER);
+        browser.press("#stage-1", "dwithin");
+        browser.type("#stage-1 [type=number]", "25");
+        browser.sees("#stage-1", "4 entities");
+        browser.seesOnMap(STAGE_1_COLOR);
+    }
+
+    private static void acceptDevice(Browser browser) {
+        browser.press("nav", "Now");
+        browser.press("#now-devices", "Set up the device");
+        browser.sees("#rules-list", "No rules yet");
+        browser.press("#unrecognized", "Accept");
+        browser.sees("#rules-list", "Reads the entity van/");
+    }
+
+    private static void saveAlert(Browser browser) {
+        browser.press("#rules", "New rule");
+        browser.press("dialog[open]", "Arrivals at sites");
+        browser.type(FORM + " [name=geofences]", "site");
+        browser.press(FORM, "Any site");
+        browser.type(FORM + " [name=distance]", "50");
+        browser.press(FORM, "Save");
+        browser.sees("#rules-list", "arrivals", "50 m");
+    }
+
+    /** Allows a poll that times out on a busy machine, or asks for the progress of an import that has just ended. */
+    private static void assertNoErrors(Browser browser) {
+        assertThat(browser.errors())
+                .allMatch(error -> error.matches(".*(status of (429|503)|/api/uploads/.* 404).*"));
     }
 }

@@ -26,9 +26,8 @@ import java.util.stream.Stream;
  * A reader who follows a Markdown page from top to bottom, types its commands, and compares their output with the page.
  *
  * <ul>
- *   <li>A block contains commands if its language is {@code sh}, or if it has no language and begins with one of
- *       {@link #PROGRAM}. Each command runs in its own shell and must succeed. {@code ./verify} and Compose are left
- *       out. Mark a block as {@code bash} if it must not run, for example because it needs the reader's own files.
+ *   <li>A block contains commands if its language is {@code sh}. Each command runs in its own shell and must
+ *       succeed. {@code ./verify} is left out. Mark a block as {@code bash} if it must not run.
  *   <li>Servers, subscribers, and commands whose comment contains "terminal" or "Ctrl-C" keep running until the heading
  *       "Clean up" or the end of the page. The next command starts when they are ready. Every subscriber must receive
  *       a message.
@@ -42,13 +41,10 @@ import java.util.stream.Stream;
  */
 final class Walkthrough implements AutoCloseable {
 
-    private static final Pattern BLOCK = Pattern.compile("(?ms)^```([\\w ]*)\\n(.*?)^```$|^## Clean up$");
-    private static final Pattern PROGRAM =
-            Pattern.compile("^(\\./|(docker|mosquitto_.ub|kcat|curl|echo|printf|cat|head|rm) )");
-    private static final Pattern LEFT_OUT = Pattern.compile("^(\\./verify|docker compose)");
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```([\\w ]*)\\n(.*?)^```$|^#+ Clean up$");
     private static final Pattern DEMO = Pattern.compile("^\\./hereabouts demo(?! --field)");
     private static final Pattern ENDS_WITH_URL = Pattern.compile("console: http://.*:(\\d+)\\S*\\n\\z");
-    private static final Pattern SUBSCRIBER = Pattern.compile("^(\\./hereabouts sub|mosquitto_sub|kcat [^|#]*-C) ");
+    private static final Pattern SUBSCRIBER = Pattern.compile("^(\\./hereabouts sub|mosquitto_sub) ");
     private static final Pattern KEEPS_RUNNING = Pattern.compile("^\\./hereabouts up\\b|\\s# .*(terminal|Ctrl-C)");
     private static final Pattern READY = Pattern.compile("(?m)^(console: |subscribed as |\\w+ ready\\b)");
     private static final int HTTP_PORT = 9400;
@@ -84,10 +80,18 @@ final class Walkthrough implements AutoCloseable {
         this.page = Files.readString(checkout.resolve(page));
     }
 
+    void skipTo(String heading) {
+        position = indexOf(heading);
+    }
+
     /** Follows the page from the current position to the given heading. */
     void followUntil(String heading) throws Exception {
+        follow(indexOf(heading));
+    }
+
+    private int indexOf(String heading) {
         assertThat(page.substring(position)).contains(heading);
-        follow(page.indexOf(heading, position));
+        return page.indexOf(heading, position);
     }
 
     void followToEnd() throws Exception {
@@ -112,7 +116,7 @@ final class Walkthrough implements AutoCloseable {
             String text = block.group(2);
             if (language == null) {
                 stopAll();
-            } else if (language.equals("sh") || (language.isEmpty() && finds(PROGRAM, text))) {
+            } else if (language.equals("sh")) {
                 for (String line : commands(text)) {
                     type(line);
                 }
@@ -190,7 +194,7 @@ final class Walkthrough implements AutoCloseable {
 
     private void type(String line) throws Exception {
         lastLine = line;
-        if (finds(LEFT_OUT, line)) {
+        if (line.startsWith("./verify")) {
             System.out.println("left out: " + line);
         } else if (finds(DEMO, line)) {
             ShellCommand demo = start(line);
@@ -207,9 +211,6 @@ final class Walkthrough implements AutoCloseable {
             // mosquitto_sub prints nothing when the SUBACK arrives.
             double before = subscriptions();
             awaitReady(start(line), () -> subscriptions() > before);
-        } else if (line.startsWith("kcat ") && finds(SUBSCRIBER, line)) {
-            // kcat reads from the beginning of the Kafka topic, so nothing has to wait for it.
-            start(line);
         } else if (finds(SUBSCRIBER, line) || finds(KEEPS_RUNNING, line)) {
             ShellCommand command = start(line);
             awaitReady(command, () -> finds(READY, command.output()));

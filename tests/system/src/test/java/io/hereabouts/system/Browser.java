@@ -138,7 +138,7 @@ public final class Browser implements AutoCloseable {
     }
 
     /** Drops a file on the page by Chromium's own drag events, as from a file manager. */
-    void drop(Path file) throws IOException {
+    public void drop(Path file) throws IOException {
         Point at = pixel(0, 0);
         // Chromium refuses to read a path that has "..".
         Map<String, Object> data =
