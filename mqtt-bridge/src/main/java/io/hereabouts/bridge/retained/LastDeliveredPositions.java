@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.runtime.CacheBounds;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LastDeliveredPositions {
 
-    private static final long MAX_BYTES = 64L << 20;
+    private static final long MAX_BYTES = CacheBounds.effective(64L << 20);
 
     /** The estimated memory of an entry, without its key and its handles. */
     private static final int OVERHEAD_BYTES = 300;

@@ -26,7 +26,7 @@ public final class LruCache<K, V> {
      * @param weight returns the weight of an entry, at least 1
      */
     public LruCache(long bound, ToIntBiFunction<K, V> weight) {
-        this.bound = bound;
+        this.bound = CacheBounds.effective(bound);
         this.weight = weight;
     }
 

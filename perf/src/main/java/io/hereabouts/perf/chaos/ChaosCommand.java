@@ -71,7 +71,7 @@ public final class ChaosCommand extends Benchmark {
 
     @Option(
             names = "--soak",
-            description = "instead of faults: churn of clients, subscriptions, geofences and the world, by default for "
+            description = "instead of faults: churn of clients, subscriptions, rules and the world, by default for "
                     + SOAK_MINUTES + " minutes; exit code 1 unless heap, threads, file handles and disk level off")
     private boolean soak;
 
@@ -128,7 +128,7 @@ public final class ChaosCommand extends Benchmark {
         List<Step> schedule = moves > 0
                 ? Schedule.ofMoves(seed, moves, ChaosStack.EDGES, ChaosLoad.CLIENTS_PER_EDGE)
                 : Schedule.of(seed, faults(), ChaosStack.EDGES, ChaosStack.ROUTERS, 60 * minutes);
-        ChaosStack.Layout layout = new ChaosStack.Layout(brokers, faults().contains(Fault.POSTGIS), Map.of());
+        ChaosStack.Layout layout = new ChaosStack.Layout(brokers, faults().contains(Fault.POSTGIS));
         ChaosTest.run(schedule, seed, rate, devices, layout, progress, result);
     }
 

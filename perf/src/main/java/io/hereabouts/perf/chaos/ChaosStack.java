@@ -64,6 +64,7 @@ final class ChaosStack implements AutoCloseable {
     private final List<MqttAddress> addresses = new ArrayList<>();
     private final Map<String, String> settings =
             new HashMap<>(Map.of("router.session-timeout", SESSION_TIMEOUT, "mqtt.host", LOOPBACK, "http.port", "0"));
+    private final List<String> jvmOptions;
     private final Path directory;
     private final KafkaCluster kafka;
     private @Nullable PrivateCluster postgis;
@@ -74,11 +75,25 @@ final class ChaosStack implements AutoCloseable {
      * @param brokers the number of Kafka brokers; see {@link KafkaCluster}
      * @param withPostgis true to store the world model in PostGIS, false to keep it in memory
      * @param brokerSettings additional settings for the Kafka brokers
+     * @param settings additional settings for the processes of Hereabouts
+     * @param jvmOptions additional options for the JVMs of those processes
      */
-    record Layout(int brokers, boolean withPostgis, Map<String, String> brokerSettings) {}
+    record Layout(
+            int brokers,
+            boolean withPostgis,
+            Map<String, String> brokerSettings,
+            Map<String, String> settings,
+            List<String> jvmOptions) {
+
+        Layout(int brokers, boolean withPostgis) {
+            this(brokers, withPostgis, Map.of(), Map.of(), List.of());
+        }
+    }
 
     private ChaosStack(SeededCity city, Layout layout, Progress progress)
             throws MeasurementException, InterruptedException {
+        this.jvmOptions = layout.jvmOptions();
+        settings.putAll(layout.settings());
         this.directory = keep(TempDirectory.create()).path();
         try {
             progress.line("starting Kafka");
@@ -133,6 +148,17 @@ final class ChaosStack implements AutoCloseable {
         }
     }
 
+    /** Adds a tracker and a console, and returns a client of the console's HTTP API. */
+    Http startTrackerAndConsole() throws MeasurementException, InterruptedException {
+        part(Step.Kind.TRACKER, 0, settings);
+        int port = Ports.free();
+        Map<String, String> own = new HashMap<>(settings);
+        own.put("console.port", String.valueOf(port));
+        own.put("console.edge", "mqtt://" + LOOPBACK + ":" + addresses.get(0).port());
+        part(Step.Kind.CONSOLE, 0, own);
+        return new Http(port);
+    }
+
     private void fill(SeededCity city) throws WorldUnavailableException, InterruptedException, ExecutionException {
         Wiring wiring = wiring();
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
@@ -151,7 +177,7 @@ final class ChaosStack implements AutoCloseable {
         Part part = new Part(kind, index);
         Map<String, String> own = new HashMap<>(settings);
         own.put("data", data(part.toString()).toString());
-        processes.put(part, Processes.command(kind.toString(), own));
+        processes.put(part, Processes.command(kind.toString(), own, jvmOptions));
         started.push(() -> process(part).kill());
     }
 

@@ -102,7 +102,7 @@ final class ChaosTest {
         try (ChaosStack stack = ChaosStack.start(city, layout, progress);
                 Roaming roaming = new Roaming(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
-                Fleet fleet = new Fleet(city, seed);
+                Fleet fleet = new Fleet(city, seed, fix -> {});
                 ChaosCrowd crowd = new ChaosCrowd(stack.addresses(), seed);
                 Presence presence = new Presence(stack.addresses())) {
             if (layout.brokers() > 1) {

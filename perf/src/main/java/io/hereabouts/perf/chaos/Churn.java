@@ -51,7 +51,12 @@ final class Churn implements AutoCloseable {
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
     private static final GeometryFactory GEOMETRY = new GeometryFactory();
 
-    private static final long PAUSE_MILLIS = 500;
+    /**
+     * The time between the starts of two rounds. The rate is fixed, because what routers and Kafka keep of the last ten
+     * minutes is proportional to it. In that time, the resolver's log of 1,000 world versions also fills.
+     */
+    private static final long ROUND_MILLIS = 600;
+
     private static final int CLIENTS = 30;
     private static final int KIOSKS = 100;
     private static final long SESSION_SECONDS = 20;
@@ -59,8 +64,7 @@ final class Churn implements AutoCloseable {
 
     /**
      * The number of different topic names and entity ids that the clients publish with. These names are reused, because
-     * an edge caches data by them. Its caches are bounded, but too large to fill within an hour, so new names would
-     * look like a leak.
+     * the latest state keeps each entity for 30 days, so new names would look like a leak.
      */
     private static final int PUBLISHED_NAMES = 200;
 
@@ -102,7 +106,7 @@ final class Churn implements AutoCloseable {
     }
 
     void start() {
-        var unused = thread.scheduleWithFixedDelay(this::round, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = thread.scheduleAtFixedRate(this::round, 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the number of rounds that have succeeded so far. */

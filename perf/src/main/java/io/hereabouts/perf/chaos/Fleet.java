@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
@@ -53,6 +54,9 @@ final class Fleet implements AutoCloseable {
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
     private static final Detection DETECTION = new Detection(Set.of(Event.ENTER, Event.EXIT, Event.CROSS), 0, 20);
 
+    record Fix(String vehicle, Location location, Instant time) {}
+
+    private final Consumer<Fix> observer;
     private final Map<String, EventOracle> oracles;
     private final Envelope streets;
     private final Random random;
@@ -73,7 +77,9 @@ final class Fleet implements AutoCloseable {
     private volatile boolean parked;
     private Instant time = Instant.parse("2020-01-01T00:00:00Z");
 
-    Fleet(SeededCity city, long seed) {
+    /** @param observer is given each fix once, before it is published, on the fleet's thread */
+    Fleet(SeededCity city, long seed, Consumer<Fix> observer) {
+        this.observer = observer;
         this.oracles = Map.of(
                 "depot",
                 new EventOracle(depot(city), DETECTION),
@@ -95,7 +101,7 @@ final class Fleet implements AutoCloseable {
                 .formatted(GeofenceCodec.write(depot(city)), DETECTION.words());
     }
 
-    private static Geometry zone(SeededCity city) {
+    static Geometry zone(SeededCity city) {
         return city.entities().stream()
                 .filter(entity -> entity.id().value().equals(city.centralZone()))
                 .findAny()
@@ -153,6 +159,7 @@ final class Fleet implements AutoCloseable {
                 random.nextDouble(streets.getMinX(), streets.getMaxX()),
                 random.nextDouble(streets.getMinY(), streets.getMaxY()));
         time = time.plusSeconds(1);
+        observer.accept(new Fix(vehicle, at, time));
         oracles.forEach((name, oracle) -> oracle.expect(vehicle, at, time.toEpochMilli())
                 .forEach(event -> add(expected, vehicle, event + " " + name, time.toString())));
         return MqttPackets.message(

@@ -12,6 +12,12 @@ enum Resource {
     FILES("file handles", "", 0.1, 5),
     DISK("disk", "MiB", 0.1, 2);
 
+    /**
+     * The growth in MiB that is allowed for the heap of an edge or a router. In a run of an hour, a leak of 160 bytes
+     * for each client of the {@link Churn} exceeds it.
+     */
+    private static final double STRICT_HEAP_GROWTH = 0.3;
+
     private final String title;
     private final String unit;
     private final double tolerance;
@@ -50,7 +56,9 @@ enum Resource {
         int third = end / 3;
         double middle = new Measurement(title, unit, samples.subList(end - 2 * third, end - third)).median();
         double last = new Measurement(title, unit, samples.subList(end - third, end)).median();
-        return new Target(process + ", growth of " + title, unit, Math.max(noise, tolerance * middle), last - middle);
+        boolean isStrict = this == HEAP && (process.startsWith("edge") || process.startsWith("router"));
+        double allowed = isStrict ? STRICT_HEAP_GROWTH : Math.max(noise, tolerance * middle);
+        return new Target(process + ", growth of " + title, unit, allowed, last - middle);
     }
 
     @Override

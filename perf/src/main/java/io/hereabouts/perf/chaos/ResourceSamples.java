@@ -48,7 +48,7 @@ final class ResourceSamples {
             add(Resource.FILES, process, (double) usage.fileHandles());
             add(Resource.DISK, process, (double) disk);
             line.add(String.format(
-                    Locale.ROOT, "%s %.1f/%d/%d/%d", process, heap, usage.threads(), usage.fileHandles(), disk));
+                    Locale.ROOT, "%s %.2f/%d/%d/%d", process, heap, usage.threads(), usage.fileHandles(), disk));
         });
         return line.toString();
     }
@@ -71,8 +71,11 @@ final class ResourceSamples {
         series.forEach((resource, processes) -> {
             List<Graph.Line> lines = new ArrayList<>();
             processes.forEach((process, samples) -> {
-                result.figure(new Measurement(process + ", " + resource.title(), resource.unit(), samples))
-                        .target(resource.growth(process, samples));
+                result.figure(new Measurement(process + ", " + resource.title(), resource.unit(), samples));
+                // The console's disk holds the history, which is meant to grow.
+                if (resource != Resource.DISK || !process.equals(Step.Kind.CONSOLE.toString())) {
+                    result.target(resource.growth(process, samples));
+                }
                 lines.add(new Graph.Line(process, minutes, samples));
             });
             result.graph(new Graph(

@@ -14,7 +14,7 @@ final class Schedule {
     private static final int MIN_PAUSE_SECONDS = 4;
 
     private static final int MAX_PAUSE_SECONDS = 8;
-    private static final List<Kind> KINDS = List.of(Kind.values());
+    private static final List<Kind> KINDS = List.of(Kind.EDGE, Kind.ROUTER, Kind.RESOLVER, Kind.KAFKA);
 
     /** The number of client moves for each kill of an edge, in a schedule from {@link #ofMoves}. */
     static final int MOVES_PER_KILL = 200;
@@ -92,7 +92,7 @@ final class Schedule {
         return switch (kind) {
             case EDGE -> new Part(kind, random.nextInt(edges));
             case ROUTER -> new Part(kind, random.nextInt(routers));
-            case RESOLVER, KAFKA -> new Part(kind, 0);
+            case RESOLVER, KAFKA, TRACKER, CONSOLE -> new Part(kind, 0);
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.perf.chaos;
 
+import io.hereabouts.bridge.runtime.CacheBounds;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
@@ -23,11 +24,11 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * The soak run, which looks for leaks. It runs the load of the chaos test and a {@link Churn} against processes that
- * are never restarted.
+ * The soak run, which looks for leaks. It runs the load of the chaos test, a {@link Churn} and {@link FleetRules}
+ * against processes that are never restarted.
  *
- * <p>Every 30 s, the run checks the delivery accounting and samples each {@link Resource}. QoS 0 is left out of the
- * accounting, because the edges' drop counters also include the clients of the churn.
+ * <p>Every 30 s, the run changes the rules, checks the delivery accounting and samples each {@link Resource}. QoS 0 is
+ * left out of the accounting, because the edges' drop counters also include the clients of the churn.
  */
 final class Soak {
 
@@ -56,6 +57,13 @@ final class Soak {
             TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, "120000",
             TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG, "180000",
             TopicConfig.DELETE_RETENTION_MS_CONFIG, "120000");
+
+    /** A router compacts the index of a partition only at 128 KiB of garbage. Fewer partitions get there sooner. */
+    private static final Map<String, String> SETTINGS = Map.of("topics.partitions", "4");
+
+    /** Options that let the edges' caches fill within minutes, and keep softly reachable objects out of the samples. */
+    private static final List<String> JVM_OPTIONS =
+            List.of("-D" + CacheBounds.PROPERTY + "=32768", "-XX:SoftRefLRUPolicyMSPerMB=0");
 
     private final ChaosStack stack;
     private final Roaming roaming;
@@ -87,16 +95,18 @@ final class Soak {
     static void run(Duration duration, long seed, int rate, int brokers, Progress progress, Result.Builder result)
             throws MeasurementException, InterruptedException {
         SeededCity city = SeededCity.generate(seed, ChaosTest.CITY_SIZE);
-        try (ChaosStack stack =
-                        ChaosStack.start(city, new ChaosStack.Layout(brokers, false, BROKER_SETTINGS), progress);
+        var layout = new ChaosStack.Layout(brokers, false, BROKER_SETTINGS, SETTINGS, JVM_OPTIONS);
+        try (ChaosStack stack = ChaosStack.start(city, layout, progress);
                 Roaming roaming = new Roaming(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
-                Fleet fleet = new Fleet(city, seed);
+                FleetRules rules = new FleetRules(stack, city);
+                Fleet fleet = new Fleet(city, seed, rules::expect);
                 Churn churn = new Churn(stack, city, seed)) {
+            rules.start();
             shortenRetention(stack.kafka().admin());
             fleet.start(city, roaming, FIXES_PER_SECOND);
             churn.start();
-            new Soak(stack, roaming, load, rate, churn, progress).run(duration, fleet, result);
+            new Soak(stack, roaming, load, rate, churn, progress).run(duration, fleet, rules, result);
         }
     }
 
@@ -115,11 +125,13 @@ final class Soak {
         }
     }
 
-    private void run(Duration duration, Fleet fleet, Result.Builder result) throws InterruptedException {
+    private void run(Duration duration, Fleet fleet, FleetRules rules, Result.Builder result)
+            throws InterruptedException {
         progress.line("minute, then of each process: heap in MiB/threads/file handles/disk in MiB");
         long begin = System.nanoTime();
         try {
             while (System.nanoTime() - begin < duration.toNanos()) {
+                rules.change();
                 period();
                 double minute = (System.nanoTime() - begin) / 60e9;
                 progress.line(String.format(Locale.ROOT, "%5.1f  %s", minute, samples.take(stack, minute)));
@@ -129,6 +141,7 @@ final class Soak {
             violated("given up: " + e.getMessage());
         }
         fleet.finish(ChaosTest.TIMEOUT, result);
+        rules.finish(ChaosTest.TIMEOUT, result);
         result.figure(Measurement.single("run", "s", (System.nanoTime() - begin) / 1e9));
         report(result);
     }

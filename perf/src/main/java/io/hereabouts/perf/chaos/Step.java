@@ -26,7 +26,9 @@ record Step(int number, int at, Fault fault, Part part, int seconds, int moves) 
         EDGE,
         ROUTER,
         RESOLVER,
-        KAFKA;
+        KAFKA,
+        TRACKER,
+        CONSOLE;
 
         @Override
         public String toString() {

@@ -48,10 +48,10 @@ public final class Processes {
         awaitReady(() -> started);
     }
 
-    /** Runs the command {@code hereabouts router}, {@code resolver} or {@code edge} with a small heap. */
-    public static ChildProcess command(String name, Map<String, String> settings)
+    /** Runs a command such as {@code hereabouts router} with a small heap. */
+    public static ChildProcess command(String name, Map<String, String> settings, List<String> jvmOptions)
             throws MeasurementException, InterruptedException {
-        return startIsolated(small(name).arguments(setOptions(settings)));
+        return startIsolated(small(name).options(jvmOptions).arguments(setOptions(settings)));
     }
 
     /** Starts a whole stack in one JVM: Kafka, a resolver, a router and an edge. */

@@ -45,8 +45,7 @@ class ChaosIT {
         append(schedule, Fault.CUT, new Part(Kind.EDGE, 0), 2);
         Result.Builder builder = Result.of(new Scenario("chaos", SEED, Map.of()));
 
-        ChaosTest.run(
-                schedule, SEED, RATE, DEVICES, new ChaosStack.Layout(1, false, Map.of()), System.out::println, builder);
+        ChaosTest.run(schedule, SEED, RATE, DEVICES, new ChaosStack.Layout(1, false), System.out::println, builder);
 
         Result result = builder.build();
         System.out.println(Report.text(result));

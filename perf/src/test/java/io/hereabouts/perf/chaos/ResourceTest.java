@@ -19,7 +19,7 @@ class ResourceTest {
 
     @Test
     void shouldFindASlowLeak() {
-        assertThat(levelsOff(Resource.HEAP, minute -> 30 + 0.1 * minute)).isFalse();
+        assertThat(levelsOff(Resource.HEAP, minute -> 38 + 0.02 * minute)).isFalse();
         assertThat(levelsOff(Resource.THREADS, minute -> 50 + 0.2 * minute)).isFalse();
         assertThat(levelsOff(Resource.FILES, minute -> 300 + 2 * minute)).isFalse();
         assertThat(levelsOff(Resource.DISK, minute -> minute)).isFalse();
