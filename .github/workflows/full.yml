@@ -21,7 +21,11 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
+      # UpgradeIT builds the previous release from the history. Without git, the checkout would have only the files.
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
