@@ -41,12 +41,6 @@ final class RetainedDeliveries {
     private static final int NEVER = 2;
 
     /**
-     * The number of obsolete entries that {@link #starts} may have, on top of one for each current subscription, before
-     * {@link #sweep} removes them.
-     */
-    private static final int SLACK = 1_000;
-
-    /**
      * The longest time for which a subscription skips live messages that are older than its snapshot. Without this
      * limit, a wrong position in the Kafka topic {@code retained} could suppress its messages for good.
      */
@@ -218,9 +212,9 @@ final class RetainedDeliveries {
         entities.forEach(entity -> live.left(neighborhood.handle(), entity));
     }
 
-    /** Removes the state of subscriptions that have ended, once enough of it has accumulated. */
+    /** Removes the state of subscriptions that have ended, once they outnumber the current ones. */
     void sweep() {
-        if (starts.size() > 2 * subscriptions.size() + SLACK) {
+        if (starts.size() > 2 * subscriptions.size()) {
             starts.keySet().removeIf(key -> subscriptions.get(key) == null);
         }
     }
