@@ -47,7 +47,7 @@ final class StreamsSettings {
         consumer(s, ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
 
         producer(s, ProducerConfig.LINGER_MS_CONFIG, FlushWhenIdle.LINGER_MILLIS);
-        producer(s, ProducerConfig.BATCH_SIZE_CONFIG, 256 << 10);
+        s.putIfAbsent(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 256 << 10);
         producer(s, ProducerConfig.ACKS_CONFIG, "all");
         // Without idempotence, a retry after a leader change can reorder deliveries, and edges would drop the overtaken
         // deliveries as duplicates.

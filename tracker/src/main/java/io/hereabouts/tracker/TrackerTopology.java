@@ -104,7 +104,7 @@ final class TrackerTopology {
         // Retries are quick because Kafka rejects the first write of a transaction until it has completed the previous
         // transaction.
         s.put(StreamsConfig.producerPrefix(ProducerConfig.RETRY_BACKOFF_MS_CONFIG), 10);
-        s.put(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 131_072);
+        s.putIfAbsent(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 131_072);
         // With more requests in flight, the first batches to a new changelog can be reordered and lost (KAFKA-15591).
         s.put(StreamsConfig.producerPrefix(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION), 1);
         // A dead letter can be as large as the publication that it reports.
