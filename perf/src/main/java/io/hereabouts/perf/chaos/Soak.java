@@ -58,8 +58,12 @@ final class Soak {
             TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG, "180000",
             TopicConfig.DELETE_RETENTION_MS_CONFIG, "120000");
 
-    /** A router compacts the index of a partition only at 128 KiB of garbage. Fewer partitions get there sooner. */
-    private static final Map<String, String> SETTINGS = Map.of("topics.partitions", "4");
+    /**
+     * Settings that avoid late steps in the heap. A router compacts the index of a partition only at 128 KiB of
+     * garbage, which fewer partitions reach sooner. A producer keeps as many batches as it has ever needed at once.
+     */
+    private static final Map<String, String> SETTINGS =
+            Map.of("topics.partitions", "4", "kafka.settings.producer.batch.size", "4096");
 
     /** Options that let the edges' caches fill within minutes, and keep softly reachable objects out of the samples. */
     private static final List<String> JVM_OPTIONS =
