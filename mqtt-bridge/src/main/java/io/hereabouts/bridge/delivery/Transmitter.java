@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Transmitter {
 
+    /** The estimated memory of an unwritten PUBREL. A client can cause any number of them by repeating its PUBREC. */
+    private static final int RELEASE_BYTES = 128;
+
     final Link link;
     final long connectedAt;
 
@@ -126,7 +129,7 @@ final class Transmitter {
         }
         window.cancel(copy);
         if (copy.state == Copy.State.RECEIVED) {
-            writer.write(new Outbound.Release(copy.packetId), 0);
+            writer.write(new Outbound.Release(copy.packetId), RELEASE_BYTES);
             return true;
         }
         DropReason failure = send(copy, now);

@@ -116,6 +116,20 @@ class OutboxTest {
     }
 
     @Test
+    void shouldStopAnsweringRepeatedPubrecsWhileTheSocketTakesNothing() {
+        outbox.connected(link, null, 0);
+        offer(2, "a");
+        for (int i = 0; i < 10_000; i++) {
+            acknowledge(Acknowledgement.Kind.RECEIVED, FIRST);
+        }
+        assertThat(link.take()).hasSizeLessThan(5_000);
+
+        link.write();
+
+        assertThat(link.take()).containsExactly("PUBREL");
+    }
+
+    @Test
     void shouldNotWaitAtQos2IfTheSessionEndsWithItsConnection() {
         outbox.connected(link, null, 0);
         offer(2, "a");
