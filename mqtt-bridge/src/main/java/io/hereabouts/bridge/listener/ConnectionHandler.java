@@ -16,6 +16,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.codec.http.websocketx.WebSocket08FrameDecoder;
+import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler.HandshakeComplete;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -78,6 +80,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
 
     private final Channel channel;
     private final PacketFramer framer;
+    private final InboundMemory memory;
     private final ConnectionWriter writer;
     private final ConnectedClients clients;
     private final Duration publishTimeout;
@@ -97,6 +100,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     ConnectionHandler(
             Channel channel,
             PacketFramer framer,
+            InboundMemory memory,
             ConnectedClients clients,
             Duration publishTimeout,
             InstantSource clock,
@@ -104,6 +108,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             BiConsumer<ConnectPacket, Transport> edge) {
         this.channel = channel;
         this.framer = framer;
+        this.memory = memory;
+        memory.include(framer);
         this.writer = new ConnectionWriter(channel);
         this.clients = clients;
         this.publishTimeout = publishTimeout;
@@ -124,6 +130,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof MqttProtocol protocol) {
             writer.useProtocol(protocol);
+        } else if (event instanceof HandshakeComplete) {
+            memory.include(ctx.pipeline().get(WebSocket08FrameDecoder.class));
         }
     }
 
@@ -165,6 +173,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             parts.requests().add(received);
             framer.stop();
         } else if (packet instanceof Inbound.Request request) {
+            framer.charge(request.bytes());
             parts.requests().add(request);
         } else if (packet instanceof Inbound.Acknowledge received) {
             parts.outgoing().acknowledged(received.type(), received.acknowledgement());
@@ -182,6 +191,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     public void channelReadComplete(ChannelHandlerContext ctx) {
         if (accepted != null) {
             accepted.keepAlive().extend();
+            checkMemory();
         }
         if (hasUnflushedPing) {
             hasUnflushedPing = false;
@@ -251,8 +261,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
                     loop, writer, publishes, agreed.protocol().isMqtt3(), publishTimeout, this::disconnect);
             var outgoing = new OutgoingPublishes(
                     loop, writer, Objects.requireNonNull(listener)::acknowledged, agreed.receiveMaximum(), clock);
-            var requests =
-                    new RequestOrder(framer, writer, keepAlive, publisher, incoming, subscriptions, this::clientLeft);
+            var requests = new RequestOrder(
+                    framer, writer, keepAlive, publisher, incoming, subscriptions, this::checkMemory, this::clientLeft);
             accepted = new Accepted(keepAlive, requests, incoming, outgoing);
             state = State.ACCEPTED;
             channel.pipeline().remove(UnauthenticatedBytes.class);
@@ -261,7 +271,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             writer.connack(isPresent, agreed.assignedId(), framer.maxPacketBytes());
             writer.flush();
             framer.pause(false);
+            memory.chargeTo(publisher.user());
+            checkMemory();
         });
+    }
+
+    private void checkMemory() {
+        if (!memory.tryHold(Objects.requireNonNull(accepted).requests().bytes())) {
+            // This is a task of its own, because a packet may be in progress.
+            writer.executeIfOpen(() -> {
+                refusals.accept("packet_memory");
+                close(ReasonCode.QUOTA_EXCEEDED, "too many large packets are being received, try again later");
+            });
+        }
     }
 
     private void keepAliveExpired() {
@@ -335,6 +357,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        memory.release();
         if (state == State.ACCEPTED) {
             Accepted parts = Objects.requireNonNull(accepted);
             parts.requests().publishHeld();

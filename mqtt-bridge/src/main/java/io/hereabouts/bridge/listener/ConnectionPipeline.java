@@ -35,6 +35,7 @@ final class ConnectionPipeline {
     private static final int MAX_CLIENT_ID = 65_535;
 
     private final Listeners listeners;
+    private final boolean hasSecurityFile;
     private final int maxPacketBytes;
     private final Duration publishTimeout;
     private final Supplier<SslContext> tls;
@@ -44,6 +45,7 @@ final class ConnectionPipeline {
     private final ConnectedClients clients;
     private final SharedBudget unauthenticatedMemory = new SharedBudget(UnauthenticatedBytes.SHARED_BYTES);
     private final SharedBudget aliasMemory = new SharedBudget(TopicAliases.SHARED_BYTES);
+    private final SharedBudget inboundMemory = new SharedBudget(InboundMemory.SHARED_BYTES);
 
     /**
      * @param publishTimeout how long a PUBLISH may wait for Kafka before its client is disconnected
@@ -53,6 +55,7 @@ final class ConnectionPipeline {
      */
     ConnectionPipeline(
             Listeners listeners,
+            boolean hasSecurityFile,
             int maxPacketBytes,
             Duration publishTimeout,
             Supplier<SslContext> tls,
@@ -60,6 +63,7 @@ final class ConnectionPipeline {
             Consumer<String> refusals,
             BiConsumer<ConnectPacket, Transport> edge) {
         this.listeners = listeners;
+        this.hasSecurityFile = hasSecurityFile;
         this.maxPacketBytes = maxPacketBytes;
         this.publishTimeout = publishTimeout;
         this.tls = tls;
@@ -87,6 +91,11 @@ final class ConnectionPipeline {
         return unauthenticatedMemory;
     }
 
+    /** Returns the budget of {@link InboundMemory}, for tests. */
+    SharedBudget inboundMemory() {
+        return inboundMemory;
+    }
+
     /** Adds the handlers of a connection, in the order in which received bytes pass through them. */
     void install(Channel channel, MqttListener kind) {
         channel.config().setRecvByteBufAllocator(READ_SIZES);
@@ -105,6 +114,9 @@ final class ConnectionPipeline {
         }
         if (kind == MqttListener.WEBSOCKET || kind == MqttListener.SECURE_WEBSOCKET) {
             pipeline.addLast(new HttpServerCodec(), new HttpObjectAggregator(/* maxContentLength= */ 0));
+            if (!hasSecurityFile) {
+                pipeline.addLast(new LocalPagesOnly(() -> refusals.accept("origin")));
+            }
             pipeline.addLast(new MqttOverWebSocket(listeners.path()));
         }
 
@@ -114,6 +126,7 @@ final class ConnectionPipeline {
         pipeline.addLast(framer, decoder, MqttEncoder.INSTANCE, new PacketReader(new TopicAliases(aliasMemory)));
 
         // This handler passes the packets to the edge, and sends the edge's answers and deliveries.
-        pipeline.addLast(new ConnectionHandler(channel, framer, clients, publishTimeout, clock, refusals, edge));
+        pipeline.addLast(new ConnectionHandler(
+                channel, framer, new InboundMemory(inboundMemory), clients, publishTimeout, clock, refusals, edge));
     }
 }

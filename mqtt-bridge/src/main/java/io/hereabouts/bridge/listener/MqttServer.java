@@ -65,6 +65,7 @@ public final class MqttServer implements AutoCloseable {
         Listeners listeners = config.listeners();
         var pipeline = new ConnectionPipeline(
                 listeners,
+                config.security().isPresent(),
                 config.settings().mqtt().maxPacket(),
                 config.edgeSettings().publishTimeout(),
                 () -> server.tls.orElseThrow().content(),

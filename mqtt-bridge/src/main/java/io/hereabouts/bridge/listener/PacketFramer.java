@@ -14,6 +14,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,14 @@ final class PacketFramer extends ByteToMessageDecoder {
     /** The bit of the protocol level that Mosquitto's bridges set. */
     private static final int BRIDGE_BIT = 0x80;
 
+    /**
+     * The decoded bytes after which other connections get their turn. One WebSocket frame can have a million packets,
+     * and by a Topic Alias, a PUBLISH of 8 bytes can have a topic name of 64 KiB.
+     */
+    private static final long BYTES_PER_TURN = 1 << 20;
+
+    private static final long BYTES_PER_PACKET = 128;
+
     private final MqttDecoder decoder;
     private int maxPacketBytes;
     private @Nullable ChannelHandlerContext context;
@@ -39,6 +48,8 @@ final class PacketFramer extends ByteToMessageDecoder {
     private boolean hasPassedConnect;
     private boolean isPaused;
     private boolean isStopped;
+    private boolean awaitsTurn;
+    private long bytesInTurn;
 
     PacketFramer(int maxPacketBytes, MqttDecoder decoder) {
         this.maxPacketBytes = maxPacketBytes;
@@ -65,10 +76,36 @@ final class PacketFramer extends ByteToMessageDecoder {
         }
         ChannelHandlerContext ctx = Objects.requireNonNull(context);
         isPaused = pauses;
-        ctx.channel().config().setAutoRead(!pauses);
+        ctx.channel().config().setAutoRead(!pauses && !awaitsTurn);
         if (!pauses && actualReadableBytes() > 0) {
             // This is a task of its own, because the caller may be processing a packet from this framer.
             ctx.executor().execute(() -> decodeBuffered(ctx));
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
+        bytesInTurn = 0;
+        super.channelRead(ctx, bytes);
+    }
+
+    /** Counts the size of a decoded packet toward the end of this turn. */
+    void charge(long bytes) {
+        bytesInTurn += bytes;
+    }
+
+    private void awaitTurn(ChannelHandlerContext ctx) {
+        awaitsTurn = true;
+        ctx.channel().config().setAutoRead(false);
+        // Unlike an ordinary task, a scheduled task lets the event loop read from its sockets first.
+        var unused = ctx.executor().schedule(() -> takeTurn(ctx), 0, TimeUnit.NANOSECONDS);
+    }
+
+    private void takeTurn(ChannelHandlerContext ctx) {
+        awaitsTurn = false;
+        if (!isPaused && !isStopped) {
+            ctx.channel().config().setAutoRead(true);
+            decodeBuffered(ctx);
         }
     }
 
@@ -88,6 +125,7 @@ final class PacketFramer extends ByteToMessageDecoder {
      */
     void decodeRest() {
         isPaused = false;
+        awaitsTurn = false;
         decodeBuffered(Objects.requireNonNull(context));
     }
 
@@ -104,7 +142,11 @@ final class PacketFramer extends ByteToMessageDecoder {
         }
         // The remaining packets of a closed connection are decoded even in a pause, so that its last messages are not
         // lost.
-        if (isPaused && ctx.channel().isActive()) {
+        if ((isPaused || awaitsTurn) && ctx.channel().isActive()) {
+            return;
+        }
+        if (bytesInTurn > BYTES_PER_TURN && ctx.channel().isActive()) {
+            awaitTurn(ctx);
             return;
         }
         try {
@@ -115,6 +157,7 @@ final class PacketFramer extends ByteToMessageDecoder {
                 decoder.setMaxBytesInMessage(size);
                 out.add(in.readRetainedSlice(size));
                 hasPassedConnect = true;
+                charge(BYTES_PER_PACKET);
             }
         } catch (InvalidPacketException e) {
             isStopped = true;

@@ -41,6 +41,7 @@ final class RequestOrder {
     private final Backpressure.Publisher publisher;
     private final IncomingPublishes publishes;
     private final SubscribeIntake subscriptions;
+    private final Runnable resized;
     private final Runnable disconnected;
     private final Deque<Inbound.Request> held = new ArrayDeque<>(0);
     private long heldBytes;
@@ -48,7 +49,10 @@ final class RequestOrder {
     private Class<?> unansweredType = Inbound.Subscribe.class;
     private boolean awaitsTurn;
 
-    /** @param disconnected runs when all requests before the client's DISCONNECT have been processed */
+    /**
+     * @param resized runs when {@link #bytes} may have changed
+     * @param disconnected runs when all requests before the client's DISCONNECT have been processed
+     */
     RequestOrder(
             PacketFramer framer,
             ConnectionWriter writer,
@@ -56,6 +60,7 @@ final class RequestOrder {
             Backpressure.Publisher publisher,
             IncomingPublishes publishes,
             SubscribeIntake subscriptions,
+            Runnable resized,
             Runnable disconnected) {
         this.framer = framer;
         this.writer = writer;
@@ -63,6 +68,7 @@ final class RequestOrder {
         this.publisher = publisher;
         this.publishes = publishes;
         this.subscriptions = subscriptions;
+        this.resized = resized;
         this.disconnected = disconnected;
     }
 
@@ -85,6 +91,12 @@ final class RequestOrder {
             publisher.release();
         }
         updatePause();
+        resized.run();
+    }
+
+    /** Returns the estimated memory of the requests that wait or are unanswered. */
+    long bytes() {
+        return heldBytes + unansweredBytes;
     }
 
     private boolean mayProcess(Inbound.Request request) {

@@ -24,7 +24,7 @@ final class TopicAliases {
     private long bytes;
 
     TopicAliases(SharedBudget shared) {
-        this.memory = new MemoryAllowance(OWN_BYTES, shared);
+        this.memory = new MemoryAllowance(OWN_BYTES, shared, /* user= */ null);
     }
 
     /**
@@ -57,7 +57,7 @@ final class TopicAliases {
     }
 
     private void grow(long change) {
-        if (!memory.tryGrowTo(bytes + change)) {
+        if (!memory.tryResizeTo(bytes + change)) {
             throw new InvalidPacketException(
                     ReasonCode.QUOTA_EXCEEDED, "the edge's memory for the long topic names of Topic Aliases is full");
         }

@@ -26,7 +26,7 @@ final class UnauthenticatedBytes extends ChannelInboundHandlerAdapter {
 
     UnauthenticatedBytes(int maxPacketBytes, SharedBudget shared) {
         this.maxPacketBytes = maxPacketBytes;
-        this.memory = new MemoryAllowance(OWN_BYTES, shared);
+        this.memory = new MemoryAllowance(OWN_BYTES, shared, /* user= */ null);
     }
 
     @Override
@@ -46,7 +46,7 @@ final class UnauthenticatedBytes extends ChannelInboundHandlerAdapter {
     private void checkLimits(ChannelHandlerContext ctx) {
         if (received - OWN_BYTES > maxPacketBytes) {
             refuse(ctx, ReasonCode.PACKET_TOO_LARGE, "the client has sent too many bytes before its CONNACK");
-        } else if (!memory.tryGrowTo(received)) {
+        } else if (!memory.tryResizeTo(received)) {
             refuse(ctx, ReasonCode.SERVER_BUSY, "too many large CONNECTs are being received, try again later");
         }
     }

@@ -230,6 +230,11 @@ public final class Backpressure {
             this.user = user;
         }
 
+        /** Returns the connection's user, or an empty string if it has none. */
+        public String user() {
+            return user;
+        }
+
         /**
          * Makes the connection's next PUBLISH wait until {@code end} completes. If the connection closes first,
          * {@code end} is cancelled.

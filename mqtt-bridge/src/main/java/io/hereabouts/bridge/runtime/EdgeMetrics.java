@@ -84,7 +84,8 @@ public final class EdgeMetrics {
         refusals(
                 "connection",
                 "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header too_costly bug"
-                        + " invalid_session invalid_packet no_connect keep_alive busy max_connections");
+                        + " invalid_session invalid_packet no_connect keep_alive busy max_connections origin"
+                        + " packet_memory");
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized unknown_entity retained_full kafka_down"

@@ -8,14 +8,17 @@ import static io.hereabouts.bridge.listener.ClientBytes.connectMqtt3;
 import static io.hereabouts.bridge.listener.ClientBytes.frameHeader;
 import static io.hereabouts.bridge.listener.ClientBytes.publish;
 import static io.hereabouts.testkit.mqtt.PacketNotation.bytes;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.BufferLeaks;
 import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -146,6 +149,37 @@ class ConnectionHandlerTest {
 
         first.socket.closeByClient();
         assertThat(edge.accepted(connect("next")).send(longAlias).written()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://localhost:3000, Mozilla/5.0, 101",
+        "http://edge, Paho, 101",
+        "http://edge, Mozilla/5.0, 403",
+        "https://localhost.example.org, Mozilla/5.0, 403",
+        "null, Mozilla/5.0, 403"
+    })
+    void shouldRefuseOtherWebsitesWithoutASecurityFile(String origin, String agent, int status) {
+        String upgrade = new String(ClientBytes.UPGRADE, US_ASCII)
+                .replace("Host:", "Origin: " + origin + "\r\nUser-Agent: " + agent + "\r\nHost:");
+
+        ScriptedConnection client = edge.open(MqttListener.WEBSOCKET).send(upgrade.getBytes(US_ASCII));
+
+        assertThat(client.socket.output()).asString(US_ASCII).startsWith("HTTP/1.1 " + status);
+    }
+
+    @Test
+    void shouldLetOtherTasksRunBetweenManyUsesOfALongAlias() {
+        ScriptedConnection client = edge.accepted(connect("c")).send(aliased("t".repeat(65_535), 1));
+        int packets = 100;
+        client.outcomes.addAll(Collections.nCopies(packets, ScriptedConnection.STORED));
+
+        client.socket.pipeline().fireChannelRead(Unpooled.wrappedBuffer(ClientBytes.repeat(packets, aliased("", 1))));
+
+        assertThat(client.outcomes).hasSizeGreaterThan(packets / 2);
+        assertThat(client.socket.config().isAutoRead()).isFalse();
+        assertThat(client.events()).hasSize(1 + packets);
+        assertThat(client.socket.config().isAutoRead()).isTrue();
     }
 
     private static byte[] aliased(String topic, int alias) {

@@ -48,6 +48,7 @@ final class ScriptedEdge implements AutoCloseable {
         allocator = new UnpooledByteBufAllocator(directBuffers);
         pipeline = new ConnectionPipeline(
                 new Listeners("localhost", Map.of(), "/mqtt", Optional.empty(), maxConnections, proxyProtocol),
+                /* hasSecurityFile= */ false,
                 MAX_PACKET_BYTES,
                 PUBLISH_TIMEOUT,
                 ScriptedEdge::tlsWithoutKeys,
@@ -105,6 +106,10 @@ final class ScriptedEdge implements AutoCloseable {
         return stored;
     }
 
+    SharedBudget inboundMemory() {
+        return pipeline.inboundMemory();
+    }
+
     SharedBudget unauthenticatedMemory() {
         return pipeline.unauthenticatedMemory();
     }
@@ -113,7 +118,7 @@ final class ScriptedEdge implements AutoCloseable {
     public void close() {
         connections.forEach(connection -> connection.socket.closeByClient());
         assertThat(refusals).doesNotContain("bug");
-        assertThat(unauthenticatedMemory().used())
+        assertThat(unauthenticatedMemory().used() + inboundMemory().used())
                 .as("bytes taken from the shared budget")
                 .isZero();
         assertThat(allocator.metric().usedHeapMemory() + allocator.metric().usedDirectMemory())
