@@ -1,5 +1,6 @@
 package io.hereabouts.edgeapi.security;
 
+import com.google.common.net.InetAddresses;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Geofence;
@@ -9,10 +10,12 @@ import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.net.Inet6Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -120,7 +123,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** Returns whether logins from this IP address are currently refused, because too many of them have failed. */
     public boolean isRateLimited(String address) {
-        return failures.isLimited(address, clock.millis());
+        return failures.isLimited(networkOf(address), clock.millis());
     }
 
     /**
@@ -130,7 +133,7 @@ public final class AccessControl implements AutoCloseable {
      * @return false if too many checks are pending; {@code callback} is not called then
      */
     public boolean check(Credentials credentials, String address, Consumer<AuthenticationResult> callback) {
-        return executor.submit(address, () -> {
+        return executor.submit(networkOf(address), () -> {
             AuthenticationResult outcome;
             try {
                 outcome = Authentication.check(file.content(), credentials);
@@ -249,7 +252,16 @@ public final class AccessControl implements AutoCloseable {
     }
 
     void countFailure(String address) {
-        failures.failed(address, clock.millis());
+        failures.failed(networkOf(address), clock.millis());
+    }
+
+    /** Returns the key under which logins are limited. In IPv6, one host can use all addresses of a /64 network. */
+    private static String networkOf(String address) {
+        // Jetty writes brackets, and a link-local address has a zone.
+        String literal = address.replaceAll("[\\[\\]]|%.*", "");
+        return InetAddresses.isInetAddress(literal) && InetAddresses.forString(literal) instanceof Inet6Address ipv6
+                ? HexFormat.of().formatHex(ipv6.getAddress(), 0, Long.BYTES)
+                : address;
     }
 
     /** Returns whether a client id is reserved for its user while the session lasts ({@code takeover: same-user}). */

@@ -55,6 +55,24 @@ class AccessControlTest {
     }
 
     @Test
+    void shouldLimitFailedLoginsByIpv6Network() throws IOException {
+        try (AccessControl access = AccessControl.open(
+                new SecuritySettings(write("keys", new Tokens()), Duration.ofHours(1), false),
+                new DescriptorParser(DescriptorLimits.DEFAULT),
+                () -> Instant.EPOCH,
+                reload -> {})) {
+            for (int i = 0; i < LoginRateLimiter.BURST; i++) {
+                access.countFailure("2001:db8:0:1:" + i + "::1");
+                access.countFailure("192.0.2." + i);
+            }
+
+            assertThat(access.isRateLimited("[2001:db8:0:1:0:0:0:ffff]")).isTrue();
+            assertThat(access.isRateLimited("2001:db8:0:2::1")).isFalse();
+            assertThat(access.isRateLimited("192.0.2.1")).isFalse();
+        }
+    }
+
+    @Test
     void shouldFollowTheFileToOtherKeysWhenTheFormerAreGone() throws IOException {
         Tokens former = new Tokens();
         Tokens latter = new Tokens();
