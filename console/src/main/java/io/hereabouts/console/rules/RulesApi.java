@@ -175,7 +175,7 @@ public final class RulesApi implements AutoCloseable {
 
     private Applied putAll(Request request) throws Exception {
         String text = Request.text(request.http(), Request.MAX_BODY_BYTES);
-        return change(request, "replace all", newest -> {
+        return change(request, List.of("replace all"), newest -> {
             requireNew(request, newest.number() > 0, "rules are already stored");
             return text;
         });
@@ -191,7 +191,7 @@ public final class RulesApi implements AutoCloseable {
         } catch (InvalidDocumentException e) {
             throw RefusedRulesException.invalid(e);
         }
-        return changeWithoutLines(request, "set " + key + "." + name, newest -> {
+        return changeWithoutLines(request, List.of("set " + key + "." + name), newest -> {
             RulesText rules = textOf(newest);
             requireNew(request, rules.has(key, name), key + "." + name + " already exists");
             return rules.with(key, name, rule);
@@ -201,7 +201,7 @@ public final class RulesApi implements AutoCloseable {
     private Applied deleteOne(Request request) throws Exception {
         String key = request.http().pathParam("key");
         String name = request.http().pathParam("name");
-        return changeWithoutLines(request, "delete " + key + "." + name, newest -> {
+        return changeWithoutLines(request, List.of("delete " + key + "." + name), newest -> {
             RulesText rules = textOf(newest);
             if (!rules.has(key, name)) {
                 throw new HttpStatusException(404, "there is no rule " + key + "." + name);
@@ -212,26 +212,26 @@ public final class RulesApi implements AutoCloseable {
 
     private Applied patch(Request request) throws Exception {
         RulesPatch patch = RulesPatch.of(request.body(JsonNode.class));
-        return changeWithoutLines(request, patch.toString(), newest -> patch.applyTo(textOf(newest)));
+        return changeWithoutLines(request, patch.descriptions(), newest -> patch.applyTo(textOf(newest)));
     }
 
-    private Applied changeWithoutLines(Request request, String description, Edit edit) throws Exception {
+    private Applied changeWithoutLines(Request request, List<String> descriptions, Edit edit) throws Exception {
         try {
-            return change(request, description, edit);
+            return change(request, descriptions, edit);
         } catch (RefusedRulesException e) {
             throw e.withoutLines();
         }
     }
 
-    /** @param description the change, for the audit log */
-    private Applied change(Request request, String description, Edit edit) throws Exception {
+    /** @param descriptions the changes, each for its own line of the audit log, which shortens long texts */
+    private Applied change(Request request, List<String> descriptions, Edit edit) throws Exception {
         boolean isDryRun = isDryRun(request);
         if (config.rulesFile().isPresent() && !isDryRun) {
             throw new HttpStatusException(
                     ErrorCode.RULES_READ_ONLY,
                     "the file " + config.rulesFile().get() + " owns the rules (rules.file); edit that file");
         }
-        Applied applied = changes.call(request.caller().owner(), () -> store(request, description, edit, isDryRun));
+        Applied applied = changes.call(request.caller().owner(), () -> store(request, descriptions, edit, isDryRun));
         request.http().header("ETag", "\"" + applied.version() + "\"");
         if (isDryRun) {
             return applied;
@@ -244,7 +244,7 @@ public final class RulesApi implements AutoCloseable {
         }
     }
 
-    private Applied store(Request request, String description, Edit edit, boolean isDryRun)
+    private Applied store(Request request, List<String> descriptions, Edit edit, boolean isDryRun)
             throws RefusedRulesException, WorldUnavailableException {
         String user = request.caller().owner();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -255,7 +255,10 @@ public final class RulesApi implements AutoCloseable {
             Optional<RulesVersion> stored = isDryRun ? Optional.of(base) : store.compareAndSet(base, text, user);
             if (stored.isPresent()) {
                 if (!stored.get().equals(base)) {
-                    audit.rulesChanged(user, request.http().ip(), stored.get().number(), description);
+                    for (String description : descriptions) {
+                        audit.rulesChanged(
+                                user, request.http().ip(), stored.get().number(), description);
+                    }
                 }
                 Version replaced = base.number() == 0 ? null : Version.of(base);
                 return new Applied(stored.get().number(), !text.equals(base.text()), replaced, List.of());

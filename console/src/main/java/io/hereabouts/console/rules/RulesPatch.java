@@ -8,7 +8,6 @@ import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The body of {@code PATCH /api/rules}: a few rules that are set or deleted in one version. Thread-safe. */
@@ -72,10 +71,9 @@ final class RulesPatch {
     }
 
     /** Describes the changes for the audit log. */
-    @Override
-    public String toString() {
+    List<String> descriptions() {
         return changes.stream()
                 .map(each -> (each.rule() == null ? "delete " : "set ") + each.key() + "." + each.name())
-                .collect(Collectors.joining(", "));
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.console.state;
 
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
+import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.http.HttpStatusException;
@@ -11,6 +12,7 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.WorldModel;
 import io.javalin.http.HandlerType;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +44,8 @@ public final class StateApi {
 
     /** Allows one request to forget entities at a time, because each such request opens its own Kafka clients. */
     private final Shares forgetting = new Shares("requests to forget entities", 1, TIMEOUT);
+
+    private final Audit audit = new Audit(Clock.systemUTC());
 
     public StateApi(LatestState state, WorldModel world, PositionSource positions, DescriptorLimits limits) {
         this.state = state;
@@ -97,6 +101,7 @@ public final class StateApi {
         }
         Shares.Permit permit = forgetting.acquire(request.caller().owner());
         try (permit) {
+            audit.forgetting(request.caller().owner(), request.http().ip(), "prefix " + prefix, body.history());
             return state.forgetPrefix(prefix, body.history());
         }
     }
@@ -105,6 +110,7 @@ public final class StateApi {
             throws InterruptedException {
         Shares.Permit permit = forgetting.acquire(request.caller().owner());
         try (permit) {
+            audit.forgetting(request.caller().owner(), request.http().ip(), ids.size() + " " + ids, erasesHistory);
             state.forget(ids, erasesHistory);
             return null;
         }

@@ -165,11 +165,7 @@ class RulesIT {
         store.set(RULES, "");
         String path = "rules/publish/%2Fhfp%2F%2B%2F%7Bid%7D%2F%23";
         String tag = ann.send("GET", "rules", "").headers().firstValue("ETag").orElseThrow();
-        ListAppender<ILoggingEvent> audit = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(Audit.LOGGER);
-        audit.start();
-        logger.addAppender(audit);
-        cluster.add(() -> logger.detachAppender(audit));
+        ListAppender<ILoggingEvent> audit = captureAudit();
 
         ann.with("If-Match", tag).expect(200, "PUT", path, "{'entity': 'bus/{id}'}");
 
@@ -184,6 +180,24 @@ class RulesIT {
         assertThat(store.newest().text()).isEqualTo(RULES);
     }
 
+    private ListAppender<ILoggingEvent> captureAudit() {
+        ListAppender<ILoggingEvent> audit = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(Audit.LOGGER);
+        audit.start();
+        logger.addAppender(audit);
+        cluster.add(() -> logger.detachAppender(audit));
+        return audit;
+    }
+
+    @Test
+    void shouldLogTheUserWhoErasesHistory() throws Exception {
+        ListAppender<ILoggingEvent> audit = captureAudit();
+
+        ann.send("DELETE", "state/van/gone?history=true", "");
+
+        assertThat(audit.list.toString()).contains("forgetting entities=\"1 [van/gone]\" history=true user=\"ann\"");
+    }
+
     @Test
     void shouldChangeSeveralRulesInOneVersionOrNone() throws Exception {
         long version = store.set(RULES, "").number();
@@ -194,9 +208,12 @@ class RulesIT {
                 .contains("silence.vans.after");
         editor.expect(400, "PATCH", "rules", "{'silence': {'vans': 9}}");
         editor.expect(400, "PATCH", "rules", "[]");
+        ListAppender<ILoggingEvent> audit = captureAudit();
         editor.expect(200, "PATCH", "rules", patch.formatted(9));
         editor.expect(412, "PATCH", "rules", patch.formatted(10));
 
+        assertThat(audit.list.toString())
+                .contains("change=\"set silence.vans\"", "change=\"delete collections.depots\"");
         assertThat(store.newest().number()).isEqualTo(version + 1);
         assertThat(store.newest().text())
                 .contains("# Our vans", "vans: {after: 9}")

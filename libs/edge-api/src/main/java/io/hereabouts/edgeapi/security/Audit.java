@@ -83,6 +83,16 @@ public final class Audit {
                 quoted(change));
     }
 
+    /** Logs a request to delete the state of entities. The rate limit never suppresses this line. */
+    public void forgetting(String user, String address, String entities, boolean erasesHistory) {
+        LOG.warn(
+                "forgetting entities={} history={} user={} address={}",
+                quoted(entities),
+                erasesHistory,
+                quoted(user),
+                address);
+    }
+
     /** Returns whether the rate limit allows another line. If so, first logs the number of suppressed lines. */
     private boolean mayLog(String events) {
         long omitted = claimLine();
