@@ -12,6 +12,7 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -43,14 +44,27 @@ class KeepTest {
 
     @Test
     void shouldRefuseMoreThan16HistoryRules() throws Exception {
-        assertThat(RuleSet.parse(rules(16), DescriptorLimits.DEFAULT).history()).hasSize(16);
-        assertThatThrownBy(() -> RuleSet.parse(rules(17), DescriptorLimits.DEFAULT))
+        assertThat(RuleSet.parse(rules(16, i -> "#"), DescriptorLimits.DEFAULT).history())
+                .hasSize(16);
+        assertThatThrownBy(() -> RuleSet.parse(rules(17, i -> "#"), DescriptorLimits.DEFAULT))
                 .hasMessageContainingAll("history", "16");
     }
 
-    private static String rules(int count) {
+    @Test
+    void shouldRefuseRulesThatLetAPublisherCreateManyTables() throws Exception {
+        assertThat(RuleSet.parse(rules(16, i -> "+/" + i + "/#"), DescriptorLimits.DEFAULT)
+                        .history())
+                .hasSize(16);
+        assertThat(RuleSet.parse(rules(16, i -> "a/".repeat(i) + "#"), DescriptorLimits.DEFAULT)
+                        .history())
+                .hasSize(16);
+        assertThatThrownBy(() -> RuleSet.parse(rules(7, i -> "+/".repeat(i) + "a/#"), DescriptorLimits.DEFAULT))
+                .hasMessageContaining("overlap in more than 64 ways");
+    }
+
+    private static String rules(int count, IntFunction<String> topic) {
         return IntStream.range(0, count)
-                .mapToObj(i -> "r" + i + ": {keep: 1d}")
+                .mapToObj(i -> "r" + i + ": {topic: '" + topic.apply(i) + "'}")
                 .collect(Collectors.joining(", ", "history: {", "}"));
     }
 

@@ -57,6 +57,7 @@ public record RuleSet(
                     named(document.limitSize("webhooks", WebhookRule.MAX_WEBHOOKS), "webhooks", WebhookRule::read),
                     named(document.limitSize("history", HistoryRule.MAX_RULES), "history", HistoryRule::read));
             AlarmRule.checkTotalCost(rules.alarms, document);
+            HistoryRule.checkOverlaps(rules.history, document);
             document.refuseUnknownKeys();
             return rules;
         });

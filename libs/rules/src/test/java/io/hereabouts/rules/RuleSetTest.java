@@ -38,6 +38,12 @@ class RuleSetTest {
                 arguments("silence:\n  a: {after: &t 5}\n  b: {after: *t}", "line 3: YAML aliases are not supported"),
                 arguments("publish: []\n---\nsilence: {}", "line 3: a second YAML document begins"),
                 arguments("publish: " + "[".repeat(100), "line 1: is nested deeper than 64 levels"),
+                arguments(
+                        "publish: [{topic: a, entity: '" + "{text}".repeat(17) + "'}]",
+                        "line 1: publish[0].entity: has 17 variables"),
+                arguments(
+                        "publish: [{topic: a, time: /t, time-format: '" + "[".repeat(30_000) + "y'}]",
+                        "line 1: publish[0].time-format: expected a pattern of at most"),
                 arguments("k".repeat(300) + ": 1", "line 1: has a key of more than 256 characters"),
                 arguments("silence: {" + tooMany + "}", "line 1: silence: has 101 entries, expected at most 100"),
                 arguments(

@@ -34,6 +34,9 @@ public final class TimeFormat {
     public static final TimeFormat AUTO = new TimeFormat(
             "ISO 8601, yyyyMMddHHmmss, or seconds or milliseconds since 1970", true, TimeFormat::byDigits);
 
+    /** A much longer pattern could overflow the stack by nested optional sections. */
+    private static final int MAX_PATTERN_LENGTH = 256;
+
     private static final Pattern NUMBER = Pattern.compile("-?(?<digits>\\d{1,19})(?<fraction>\\.\\d{1,30})?");
 
     /**
@@ -148,6 +151,9 @@ public final class TimeFormat {
     }
 
     private static TimeFormat ofPattern(String pattern) {
+        if (pattern.length() > MAX_PATTERN_LENGTH) {
+            throw new IllegalArgumentException("expected a pattern of at most " + MAX_PATTERN_LENGTH + " characters");
+        }
         // The era gets a default because "yyyy" is the year of an era, and strict parsing then requires the era.
         DateTimeFormatter formatter = new DateTimeFormatterBuilder()
                 .parseCaseInsensitive()

@@ -22,6 +22,9 @@ public final class PublishRule {
     private static final String CLIENT = "clientid";
     private static final String USER = "username";
 
+    /** The limit on the variables in an entity id, each of which can be an expression that runs for every message. */
+    private static final int MAX_VARIABLES = 16;
+
     /** A callback for the values that a rule needs but cannot extract from a message. */
     public interface Missing {
         /**
@@ -78,6 +81,10 @@ public final class PublishRule {
 
     private Template template(String text) {
         Template template = Template.parse(text);
+        if (template.variables().size() > MAX_VARIABLES) {
+            throw new IllegalArgumentException(
+                    "has " + template.variables().size() + " variables, expected at most " + MAX_VARIABLES);
+        }
         template.variables().forEach(name -> variables.put(name, variable(name)));
         // Filling in a sample value validates the template's literal parts. If those were invalid, no message could
         // produce a valid entity id.

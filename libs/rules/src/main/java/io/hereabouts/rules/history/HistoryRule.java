@@ -3,7 +3,11 @@ package io.hereabouts.rules.history;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.event.RuleKeys;
 import io.hereabouts.runtime.settings.StrictObject;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -18,6 +22,7 @@ public record HistoryRule(String name, TopicFilter topic, int keepDays) {
 
     public static final int MAX_KEEP_DAYS = 3_650;
 
+    private static final int MAX_COMBINATIONS = 64;
     private static final int DEFAULT_KEEP_DAYS = 90;
 
     /** The topic filters that fit into a key of the database's index, and into one line. */
@@ -33,6 +38,45 @@ public record HistoryRule(String name, TopicFilter topic, int keepDays) {
         int keepDays = entry.parsed("keep", HistoryRule::days).orElse(DEFAULT_KEEP_DAYS);
         entry.refuseUnknownKeys();
         return Optional.of(new HistoryRule(name, topic, keepDays));
+    }
+
+    /**
+     * Records a problem in the document if topic names can match the rules in too many combinations. Each combination
+     * has its own tables, so a publisher could otherwise create 65,535 tables a day.
+     */
+    public static void checkOverlaps(List<HistoryRule> rules, StrictObject document) {
+        Set<List<String>> combinations = new HashSet<>();
+        for (HistoryRule rule : rules) {
+            List<String> levels = List.of(rule.topic.value().split("/", -1));
+            List.copyOf(combinations)
+                    .forEach(other -> intersection(levels, other).ifPresent(combinations::add));
+            combinations.add(levels);
+            if (combinations.size() > MAX_COMBINATIONS) {
+                document.problem(
+                        "history",
+                        "the topic filters overlap in more than " + MAX_COMBINATIONS + " ways; use fewer wildcards");
+                return;
+            }
+        }
+    }
+
+    /** Returns the levels of the topic filter that matches what both filters match; empty if they are disjoint. */
+    private static Optional<List<String>> intersection(List<String> one, List<String> other) {
+        List<String> both = new ArrayList<>();
+        for (int i = 0; i < Math.max(one.size(), other.size()); i++) {
+            String a = i < one.size() ? one.get(i) : null;
+            String b = i < other.size() ? other.get(i) : null;
+            if ("#".equals(a) || "#".equals(b)) {
+                List<String> narrower = "#".equals(a) ? other : one;
+                both.addAll(narrower.subList(i, narrower.size()));
+                break;
+            }
+            if (a == null || b == null || !(a.equals(b) || a.equals("+") || b.equals("+"))) {
+                return Optional.empty();
+            }
+            both.add(a.equals("+") ? b : a);
+        }
+        return Optional.of(both);
     }
 
     private static int days(String text) {
