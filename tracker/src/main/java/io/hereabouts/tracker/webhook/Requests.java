@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.webhook;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
@@ -56,7 +57,10 @@ final class Requests implements AutoCloseable {
     /** The limit on the headers of an answer, and also on the part of its body that is read and discarded. */
     private static final int MAX_ANSWER_BYTES = 64 << 10;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Events copy field names from devices. Jackson's cache of names would fail if their hashes collide. */
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build());
 
     private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(/* selectors= */ 1));
     private final Secrets secrets;

@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.KeyManagerFactory;
@@ -86,6 +88,19 @@ class RequestsTest {
     private static Outcome postTo(Requests client, String url) throws Exception {
         return client.post(Hooks.rule("hook", "events: '#', url: '" + url + "'"), EVENT)
                 .get();
+    }
+
+    @Test
+    void shouldSendAnEventWhoseFieldNamesHaveTheSameHash() throws Exception {
+        // Jackson multiplies by 33, so "aB" and "b!" have the same hash.
+        String json = IntStream.range(1_024, 2_048)
+                .mapToObj(i -> Integer.toBinaryString(i).replace("0", "aB").replace("1", "b!"))
+                .collect(Collectors.joining("\":0,\"", "{\"entity\":\"van\",\"payload\":{\"", "\":0}}"));
+        String keys = "events: '#', body: '{{entity}}', url: '" + receiver.url("/") + "'";
+
+        requests.post(Hooks.rule("hook", keys), new Event(EVENT.id(), json)).get();
+
+        assertThat(receiver.posts()).extracting(Post::body).containsExactly("van");
     }
 
     @Test
