@@ -19,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +73,18 @@ class HistoryApiTest {
 
             assertThat(response.statusCode()).isEqualTo(503);
             assertThat(response.headers().firstValue("Content-Disposition")).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldAdviseAShorterRangeAfterTheDeadline(@TempDir Path directory) throws Exception {
+        try (HistoryDatabase database = HistoryDatabase.embedded(directory, Duration.ZERO);
+                Console console = launch(world, database)) {
+            var response = send(console, "history/entities?within=CIRCLE(13+52,900)", "")
+                    .get();
+
+            assertThat(response.statusCode()).isEqualTo(422);
+            assertThat(response.body()).contains("choose a shorter time range");
         }
     }
 

@@ -2,6 +2,7 @@ package io.hereabouts.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hasher;
@@ -39,7 +40,11 @@ import org.jspecify.annotations.Nullable;
 /** Decides how the records of the Kafka topics {@code publications} and {@code events} change the tables. Immutable. */
 final class Changes {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Events copy field names from devices. Jackson's cache of names would fail if their hashes collide. */
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build());
+
     private static final int EXCERPT_LENGTH = 256;
 
     private final UserPropertyNames names;

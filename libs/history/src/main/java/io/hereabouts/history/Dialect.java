@@ -45,6 +45,9 @@ sealed interface Dialect permits PostgisDialect, SqliteDialect {
 
     void dropSegment(Sql sql, String table) throws SQLException;
 
+    /** Returns a statement that deletes a limited number of the rows that satisfy a condition. */
+    String deleteAtMost(int limit, String table, String condition);
+
     /** Loads messages into a segment in bulk. A message replaces any earlier message with the same key. */
     void load(Sql sql, String table, List<Change.Message> messages) throws SQLException;
 

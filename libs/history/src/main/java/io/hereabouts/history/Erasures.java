@@ -18,14 +18,20 @@ import java.util.Map;
  */
 final class Erasures {
 
+    /** The number of messages after which a transaction stops deleting, because the recorder may be waiting for it. */
+    static final int ROWS_PER_STEP = 10_000;
+
+    private static final int REQUESTS_PER_STEP = 100;
+
     private Erasures() {}
 
+    /** Stores requests, deletes their events and visits, and begins to {@linkplain #deleteSome delete} messages. */
     static void apply(Sql sql, List<Erasure> requests) throws SQLException {
         sql.dialect().allowLongStatements(sql);
         List<Erasure> pending = new ArrayList<>();
         for (Erasure request : requests) {
             int stored = sql.update(
-                    "INSERT INTO erasures VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
+                    "INSERT INTO erasures VALUES (?, ?, ?, true) ON CONFLICT DO NOTHING",
                     request.requested(),
                     request.id(),
                     request.isPrefix());
@@ -39,12 +45,51 @@ final class Erasures {
                 eraseRows(sql, "visits", request, request.task());
             }
         }
-        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
-            sql.batch(
-                    "DELETE FROM " + segment.table() + " WHERE entity BETWEEN ? AND ? AND arrived <= ?",
-                    pending,
-                    request -> List.of(request.id(), request.lastId(), request.requested()));
+        setPending(sql, pending, true);
+        var unused = deleteSome(sql);
+    }
+
+    /** Deletes some messages of the pending requests. Returns false if no request was pending. */
+    static boolean deleteSome(Sql sql) throws SQLException {
+        List<Erasure> requests = sql.list(
+                new Select("entity, is_prefix, requested", "erasures")
+                        .where("is_pending")
+                        .then("ORDER BY requested, entity LIMIT " + REQUESTS_PER_STEP),
+                row -> new Erasure(row.getString(1), row.getBoolean(2), sql.time(row, 3), sql.time(row, 3), null));
+        if (requests.isEmpty()) {
+            return false;
         }
+        // This locks the requests first, so that a recorder that adds further messages marks them as pending afterward.
+        setPending(sql, requests, false);
+        int limit = ROWS_PER_STEP / requests.size();
+        int total = 0;
+        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
+            int deleted;
+            do {
+                if (total >= ROWS_PER_STEP) {
+                    setPending(sql, requests, true);
+                    return true;
+                }
+                deleted = sql.batch(
+                        sql.dialect().deleteAtMost(limit, segment.table(), "entity BETWEEN ? AND ? AND arrived <= ?"),
+                        requests,
+                        request -> List.of(request.id(), request.lastId(), request.requested()));
+                total += deleted;
+            } while (deleted >= limit);
+        }
+        return true;
+    }
+
+    private static void setPending(Sql sql, List<Erasure> requests, boolean isPending) throws SQLException {
+        sql.batch(
+                "UPDATE erasures SET is_pending = ? WHERE requested = ? AND entity = ? AND is_prefix = ?",
+                requests,
+                request -> List.of(isPending, request.requested(), request.id(), request.isPrefix()));
+    }
+
+    /** Deletes the completed requests from before a time. Kafka must have no older messages any more. */
+    static void expire(Sql sql, Instant before) throws SQLException {
+        sql.update("DELETE FROM erasures WHERE requested < ? AND NOT is_pending", before);
     }
 
     private static void eraseRows(Sql sql, String table, Erasure request, TaskHeader task) throws SQLException {

@@ -96,7 +96,6 @@ final class EventTables {
                 .findAny()
                 .map(events -> events.keptSince(now))
                 .orElse(Instant.EPOCH);
-        sql.update("DELETE FROM erasures WHERE requested < ?", before);
         return delete(sql, "events", "arrived < ?", before)
                 || delete(sql, "visits", "arrived < ? AND (exited IS NOT NULL OR replayed)", before);
     }

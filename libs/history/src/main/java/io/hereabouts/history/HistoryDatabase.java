@@ -64,7 +64,12 @@ public final class HistoryDatabase implements AutoCloseable {
 
     /** Returns the history in the SQLite file {@code history.db} of a directory, which need not exist yet. */
     public static HistoryDatabase embedded(Path directory) {
-        return new HistoryDatabase(new SqliteDialect(directory.resolve("history.db")), QUERY_TIMEOUT);
+        return embedded(directory, QUERY_TIMEOUT);
+    }
+
+    /** Like {@link #embedded(Path)}, with another deadline for queries. */
+    public static HistoryDatabase embedded(Path directory, Duration queryTimeout) {
+        return new HistoryDatabase(new SqliteDialect(directory.resolve("history.db")), queryTimeout);
     }
 
     private static HikariDataSource pool(String name, HikariConfig config) {

@@ -151,7 +151,7 @@ public final class HistoryQueries {
         return database.read(sql -> {
             NavigableMap<String, LongSummaryStatistics> found = new TreeMap<>();
             new MessageSelection(range, null, area, null).scan(sql, "entity", row -> {
-                String entity = row.getString(2);
+                String entity = row.getString(5);
                 if (after == null || entity.compareTo(after) > 0) {
                     found.computeIfAbsent(entity, id -> new LongSummaryStatistics())
                             .accept(sql.time(row, 1).toEpochMilli());
@@ -182,8 +182,9 @@ public final class HistoryQueries {
         long millis = step.toMillis();
         return database.read(sql -> {
             SortedMap<Long, DoubleSummaryStatistics> steps = new TreeMap<>();
-            messages.scan(sql, bounded("payload"), row -> {
-                String json = row.getString(2);
+            messages.scan(sql, bounded("payload") + ", " + bounded("raw_payload"), row -> {
+                byte[] raw = row.getBytes(6);
+                String json = raw == null ? row.getString(5) : JsonPayloads.anyTextOf(raw);
                 long start = Math.floorDiv(sql.time(row, 1).toEpochMilli(), millis) * millis;
                 if (json != null) {
                     JsonPayloads.numberOf(json, field)

@@ -38,6 +38,10 @@ final class JsonPayloads {
      * single row that cannot be converted would make queries of the views fail.
      */
     static @Nullable String textOf(byte[] payload) {
+        return textOf(payload, /* mustBeStorable= */ true);
+    }
+
+    private static @Nullable String textOf(byte[] payload, boolean mustBeStorable) {
         // A parser is expensive to create and to fail, and most other payloads differ from JSON in their first byte.
         if (payload.length == 0 || FIRST_CHARACTERS.indexOf(payload[0]) < 0) {
             return null;
@@ -46,13 +50,15 @@ final class JsonPayloads {
         if (text.indexOf('\uFFFD') >= 0 && !Arrays.equals(text.getBytes(UTF_8), payload)) {
             return null;
         }
-        boolean hasEscapes = text.contains("\\u");
+        boolean checksText = mustBeStorable && text.contains("\\u");
         try (JsonParser parser = JSON.createParser(text)) {
             do {
                 JsonToken token = parser.nextToken();
                 if (token == null
-                        || (hasEscapes && !isStorableText(parser.getText()))
-                        || (token == JsonToken.VALUE_NUMBER_FLOAT && !isStorableNumber(parser.getText()))) {
+                        || (checksText && !isStorableText(parser.getText()))
+                        || (mustBeStorable
+                                && token == JsonToken.VALUE_NUMBER_FLOAT
+                                && !isStorableNumber(parser.getText()))) {
                     return null;
                 }
             } while (!parser.getParsingContext().inRoot());
@@ -60,6 +66,11 @@ final class JsonPayloads {
         } catch (IOException e) {
             return null;
         }
+    }
+
+    /** Returns a payload as text if it is JSON in UTF-8, even with an escaped U+0000, and otherwise null. */
+    static @Nullable String anyTextOf(byte[] payload) {
+        return textOf(payload, /* mustBeStorable= */ false);
     }
 
     private static boolean isStorableText(String text) {

@@ -26,29 +26,30 @@ public record MessageSelection(
      * Passes the selected messages to a visitor, in no particular order. The database finds candidates by bounding
      * boxes, and the area makes the exact test, so both databases give the same answer as a geofence.
      *
-     * @param column an expression that the visitor finds in column 2 of each row; the event time is in column 1
+     * @param columns the expressions that the visitor finds from column 5 on; the event time is in column 1
      */
-    void scan(Sql sql, String column, Sql.RowVisitor visitor) throws SQLException {
+    void scan(Sql sql, String columns, Sql.RowVisitor visitor) throws SQLException {
         Sql.RowVisitor exact = row -> !isSelected(row) || visitor.visit(row);
         for (Segment segment : Segment.during(sql, range)) {
             if (entities == null) {
-                sql.scan(candidates(segment, column).where(sql.dialect().anyEntity(segment.table())), exact);
+                sql.scan(candidates(segment, columns).where(sql.dialect().anyEntity(segment.table())), exact);
                 continue;
             }
             for (List<EntityId> some : Lists.partition(entities, ENTITIES_PER_QUERY)) {
                 Object[] ids = some.stream().map(EntityId::value).toArray();
-                sql.scan(candidates(segment, column).where("entity IN " + Sql.placeholders(ids.length), ids), exact);
+                sql.scan(candidates(segment, columns).where("entity IN " + Sql.placeholders(ids.length), ids), exact);
             }
         }
     }
 
     private boolean isSelected(ResultSet candidate) throws SQLException {
-        return (topic == null || topic.matches(candidate.getString(5)))
-                && (area == null || area.covers(new Location(candidate.getDouble(3), candidate.getDouble(4))));
+        return (topic == null || topic.matches(candidate.getString(4)))
+                && (area == null || area.covers(new Location(candidate.getDouble(2), candidate.getDouble(3))));
     }
 
-    private Select candidates(Segment segment, String column) {
-        Select query = new Select("time, " + column + ", lon, lat" + (topic == null ? "" : ", topic"), segment.table())
+    private Select candidates(Segment segment, String columns) {
+        Select query = new Select(
+                        "time, lon, lat, " + (topic == null ? "NULL" : "topic") + ", " + columns, segment.table())
                 .during(range);
         if (area == null) {
             return query;

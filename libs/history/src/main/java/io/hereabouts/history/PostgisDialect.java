@@ -143,6 +143,12 @@ final class PostgisDialect implements Dialect {
     }
 
     @Override
+    public String deleteAtMost(int limit, String table, String condition) {
+        return "DELETE FROM %1$s WHERE ctid = ANY (ARRAY(SELECT ctid FROM %1$s WHERE %2$s LIMIT %3$s))"
+                .formatted(table, condition, limit);
+    }
+
+    @Override
     public void dropSegment(Sql sql, String table) throws SQLException {
         // While the DROP waits for a long query, all other queries of this table wait behind the DROP.
         sql.update("SET LOCAL lock_timeout = '1s'");

@@ -89,6 +89,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         this.events = started.add(new Feed(started.add(new RecorderMonitor(config, "events", metrics))));
         repeat("hereabouts-history-supervisor", "start recording the history", this::reconcile);
         repeat("hereabouts-history-maintenance", "delete expired history", this::maintain);
+        repeat("hereabouts-history-erasures", "erase history", () -> finishErasures(database));
     }
 
     /**
@@ -147,15 +148,25 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         database.write(sql -> Recording.replaceAll(sql, wanted));
         storedRules = wanted;
         nextExpiry = now.plus(EXPIRY_INTERVAL);
+        Duration keepErasures = config.topics().retention().plusDays(config.keepEventsDays());
+        database.write(sql -> Erasures.expire(sql, now.minus(keepErasures)));
         deleteExpired(database, now);
+    }
+
+    static void finishErasures(HistoryDatabase database) throws HistoryException {
+        writeUntilDone(database, Erasures::deleteSome);
     }
 
     static void deleteExpired(HistoryDatabase database, Instant now) throws HistoryException {
         database.write(sql -> Recording.markExpired(sql, now));
-        boolean hasDeleted = true;
-        while (hasDeleted && !Thread.currentThread().isInterrupted()) {
-            hasDeleted = database.writeAndGet(
-                    sql -> MessageTables.dropExpired(sql, now) || EventTables.deleteExpired(sql, now));
+        writeUntilDone(database, sql -> MessageTables.dropExpired(sql, now) || EventTables.deleteExpired(sql, now));
+    }
+
+    private static void writeUntilDone(HistoryDatabase database, HistoryDatabase.Query<Boolean> step)
+            throws HistoryException {
+        boolean hasMore = true;
+        while (hasMore && !Thread.currentThread().isInterrupted()) {
+            hasMore = database.writeAndGet(step);
         }
     }
 

@@ -138,6 +138,12 @@ final class SqliteDialect implements Dialect {
     }
 
     @Override
+    public String deleteAtMost(int limit, String table, String condition) {
+        return "DELETE FROM %1$s WHERE rowid IN (SELECT rowid FROM %1$s WHERE %2$s LIMIT %3$s)"
+                .formatted(table, condition, limit);
+    }
+
+    @Override
     public void dropSegment(Sql sql, String table) throws SQLException {
         sql.update("DROP TABLE IF EXISTS " + table);
     }

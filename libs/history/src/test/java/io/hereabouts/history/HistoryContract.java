@@ -284,6 +284,40 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldGoOnRecordingBeforeALargeErasureIsComplete() throws Exception {
+        String lastVan = "van/" + Character.toString(Character.MAX_CODE_POINT) + "x";
+        Partition log = new Partition();
+        IntStream.range(0, Erasures.ROWS_PER_STEP).forEach(i -> log.add(day(0), VAN, fix("fleet/7", day(0), 1, "1")));
+        log.add(day(1), lastVan, fix("fleet/7", day(1), 1, "2"))
+                .add(day(2), new String(Keys.forgetPrefix(), UTF_8), fix(ERASE, day(2), 0, "van/"))
+                .add(day(3), lastVan, fix("fleet/7", day(3), 1, "3"))
+                .recordWith(FLEET);
+        assertThat(payloads(lastVan)).containsExactly("2", "3");
+
+        database.write(sql -> Erasures.expire(sql, day(9)));
+        Recorder.finishErasures(database);
+
+        assertThat(payloads(lastVan)).containsExactly("3");
+        assertThat(payloads(VAN)).isEmpty();
+    }
+
+    @Test
+    void shouldLetNoOddPayloadHideAValueOrAnEvent() throws Exception {
+        new Partition()
+                .add(NOON, VAN, fix("fleet/7", NOON, 1, "{\"name\": \"a\\u0000\", \"speed\": 7}"))
+                .add(NOON, VAN, fix("fleet/7", NOON, 1, "{\"speed\": 1, \"cut"))
+                .recordWith(FLEET);
+        String longName = ", \"payload\": {\"" + "€".repeat(20_000) + "\": 1}";
+        new Partition()
+                .add(NOON, VAN, event(EVENTS, "enter", "site/1", NOON, NOON, longName))
+                .recordWith(ALL_EVENTS);
+
+        assertThat(queries.series(new MessageSelection(TimeRange.ALL, null, null, null), "speed", Duration.ofHours(1)))
+                .containsExactly(new Step(NOON, 1, 7, 7, 7));
+        assertThat(events(null)).containsExactly("enter site/1");
+    }
+
+    @Test
     void shouldDeriveVisitsFromEventsAndKeepAnOpenVisitBeyondTheEvents() throws Exception {
         Instant later = NOON.plusSeconds(60);
         new Partition()
