@@ -43,6 +43,9 @@ final class Soak {
      */
     private static final double MAX_IDLE_PERCENT = 5;
 
+    /** With fewer rounds of the churn, the caches do not fill in the first third, and a leak may stay unnoticed. */
+    private static final int MIN_ROUNDS = 3_000;
+
     private static final Map<String, String> BROKER_SETTINGS = Map.of(
             "log.roll.ms", "60000",
             "log.retention.check.interval.ms", "10000");
@@ -194,6 +197,8 @@ final class Soak {
                 .average()
                 .orElse(100);
         result.target(new Target("periods without churn", "%", MAX_IDLE_PERCENT, idle));
+        double missing = (double) Math.max(0, MIN_ROUNDS - churn.rounds());
+        result.target(new Target("rounds missing for a conclusive run", "", 0, missing));
         samples.report(result);
     }
 }
