@@ -44,6 +44,7 @@
     <kafka.version>4.3.1</kafka.version>
     <avro.version>1.12.2</avro.version>
     <hivemq-client.version>1.3.13</hivemq-client.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <jackson.version>2.23.1</jackson.version>
     <netty.version>4.2.21.Final</netty.version>
     <jetty.version>12.1.15</jetty.version>
@@ -225,6 +226,9 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>${commonmark.version}</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-gfm-tables</artifactId><version>${commonmark.version}</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-heading-anchor</artifactId><version>${commonmark.version}</version></dependency>
       <dependency><groupId>io.github.sebasbaumh</groupId><artifactId>mapbox-vector-tile-java</artifactId><version>23.1.0</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.2.0</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>

@@ -47,6 +47,18 @@
       <artifactId>caffeine</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-gfm-tables</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-heading-anchor</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>ol</artifactId>
       <scope>runtime</scope>
@@ -77,4 +89,29 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- The console serves these files without a login. The examples are left out, because users may edit them. -->
+        <directory>${project.basedir}/..</directory>
+        <targetPath>io/hereabouts/console/page</targetPath>
+        <includes>
+          <include>ARCHITECTURE.md</include>
+          <include>CHANGELOG.md</include>
+          <include>CONTRIBUTING.md</include>
+          <include>README.md</include>
+          <include>SECURITY.md</include>
+          <include>docs/**/*.md</include>
+          <include>docs/**/*.png</include>
+          <include>docs/**/*.svg</include>
+          <include>docs/reference/asyncapi.yaml</include>
+          <include>perf/results/*.png</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -41,14 +41,18 @@ type OfControls =
     | 'checked'
     | 'defaultValue'
     | 'disabled'
+    | 'href'
     | 'htmlFor'
     | 'indeterminate'
     | 'min'
     | 'name'
     | 'placeholder'
+    | 'referrerPolicy'
     | 'required'
     | 'rows'
     | 'selected'
+    | 'src'
+    | 'target'
     | 'type'
     | 'value';
 

@@ -25,12 +25,16 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,6 +79,34 @@ class ConsoleTest {
     void stop() {
         console.close();
         history.close();
+    }
+
+    @Test
+    void shouldServeEachPageAndAnchorThatTheConsoleLinksTo() throws Exception {
+        Pattern link = Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]+)?");
+        Set<String> links = new TreeSet<>();
+        try (Stream<Path> files = Files.list(Path.of("src/main/resources/io/hereabouts/console/page"))) {
+            for (Path file : files.toList()) {
+                link.matcher(Files.readString(file)).results().forEach(match -> links.add(match.group()));
+            }
+        }
+
+        assertThat(links).isNotEmpty().allSatisfy(each -> {
+            String[] parts = each.split("#", 2);
+            String heading = parts.length == 1 ? "<h1" : " id=\"" + parts[1] + "\"";
+            assertThat(send("GET /" + parts[0], LOCAL))
+                    .withFailMessage("The documentation has no %s", each)
+                    .contains("Content-Type: text/html", heading);
+        });
+    }
+
+    @Test
+    void shouldLinkFromAHelpPageOnlyToWhatCanBeOpened() {
+        String markdown = "# T\n[a](../a.md#x) [b](../../pom.xml) [c](https://mqtt.org) [d](#t)";
+
+        assertThat(HelpPage.render("all/guides/t.md", markdown, path -> path.matches("all/(a|guides/t).md")))
+                .contains("<a href=\"../a.md#x\">a", "<a href=\"https://mqtt.org\">c", "<a href=\"#t\">d")
+                .contains("<a title=\"pom.xml in the source code\">b");
     }
 
     @Test

@@ -1,7 +1,7 @@
 // The part of a site's card that lists the rules about the site, and offers to add one.
 
 import { session } from './api.js';
-import { fill, h, patch } from './dom.js';
+import { fill, h, help, patch } from './dom.js';
 import { book, deliveryOf, isEditable, loadRules, problemsOf } from './rulebook.js';
 import { editRule } from './ruledialog.js';
 import { formOf, FORMS } from './ruleforms.js';
@@ -64,7 +64,10 @@ export function alertsOf(site) {
     render = () => {
         const rules = rulesAbout(book.rules, site);
         button.hidden = book.version == null || !isEditable();
-        patch(list, rules.length > 0 && [h('h3', 'Alerts'), h('div.list', rules.map(row))]);
+        patch(
+            list,
+            rules.length > 0 && [h('h3', 'Alerts', help('docs/guides/alerts.md')), h('div.list', rules.map(row))],
+        );
     };
     render();
     loadRules().catch((error) => fill(list, h('p.warning', `The alerts cannot be shown. ${error.message}`)));

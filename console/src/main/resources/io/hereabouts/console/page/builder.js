@@ -4,7 +4,7 @@ import { ApiError, getEntity, latest, post, session, settled } from './api.js';
 import { chartNeighborhood } from './buildhistory.js';
 import { suggestCategories } from './categories.js';
 import { choose } from './choices.js';
-import { $, closer, fill, findAll, h } from './dom.js';
+import { $, closer, fill, findAll, h, help } from './dom.js';
 import {
     appendStage,
     firstOpenStage,
@@ -104,7 +104,7 @@ const select = (label, value, options, edit) =>
 
 /**
  * @template {string} K
- * @param {string} label
+ * @param {string | Node} label
  * @param {Partial<Record<K, unknown>>} owner
  * @param {K} key
  * @param {Properties<HTMLInputElement>} properties
@@ -275,7 +275,7 @@ function stageCard(stage, index) {
         { id: `stage-${index}`, ariaLabel: `Stage ${index}`, colour: `var(--${stageColour(index)})` },
         h(
             'div.row',
-            h('h3', `Stage ${index}`),
+            h('h3', `Stage ${index}`, help('docs/guides/neighborhoods.md#neighborhood-descriptors')),
             h('output.badge'),
             closer(
                 `Remove stage ${index}`,
@@ -319,7 +319,7 @@ function geofenceControls() {
     return h(
         'section.stack',
         { id: 'geofence' },
-        h('h2', 'Geofence'),
+        h('h2', 'Geofence', help('docs/guides/geofences.md')),
         h(
             'div.chips',
             h('button', { onclick: () => pick(useEntity) }, 'Entity'),
@@ -342,7 +342,7 @@ function eventControls() {
     const wanted = draft.detect?.split(/\s*,\s*/) ?? [];
 
     return [
-        h('h2', 'Events'),
+        h('h2', 'Events', help('docs/guides/geofences.md#enter-and-exit-events')),
         h(
             'div.chips',
             EVENTS.map((event) =>
@@ -363,7 +363,11 @@ function render() {
     try {
         fill(
             $('form'),
-            h('div.row', h('h2', 'Neighborhood'), h('button', { onclick: addStage }, 'Add stage')),
+            h(
+                'div.row',
+                h('h2', 'Neighborhood', help('docs/guides/neighborhoods.md')),
+                h('button', { onclick: addStage }, 'Add stage'),
+            ),
             stages().length
                 ? stages().map(stageCard)
                 : h(
@@ -374,7 +378,12 @@ function render() {
             problem('$'),
             geofenceControls(),
             eventControls(),
-            input('Content filter, in CEL', draft, 'content-filter', { placeholder: 'payload.speed > 50' }),
+            input(
+                h('span', 'Content filter, in CEL', help('docs/guides/geofences.md#content-filters')),
+                draft,
+                'content-filter',
+                { placeholder: 'payload.speed > 50' },
+            ),
             problem('$.content-filter'),
         );
     } catch {

@@ -2,7 +2,7 @@
 
 import { documentOf, get, request, session } from './api.js';
 import { fieldChart } from './chart.js';
-import { $, h } from './dom.js';
+import { $, h, help } from './dom.js';
 import { historySection } from './history.js';
 import { measuresOf } from './series.js';
 import { state, watch } from './state.js';
@@ -23,7 +23,7 @@ let neighborhood = null;
 let payloads = [];
 
 const chart = fieldChart(() => section.reload());
-const section = historySection(h('h2', 'History'), {
+const section = historySection(h('h2', 'History', help('docs/guides/history.md')), {
     elements: [chart.element, h('p.hint', 'The chart covers all members of the neighborhood.')],
     newest,
     load,

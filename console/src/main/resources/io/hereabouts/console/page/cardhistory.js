@@ -3,7 +3,7 @@
 
 import { get, session } from './api.js';
 import { fieldChart } from './chart.js';
-import { fill, h, patch } from './dom.js';
+import { fill, h, help, patch } from './dom.js';
 import { historySection } from './history.js';
 import { formatRange } from './range.js';
 import { measuresOf } from './series.js';
@@ -42,7 +42,7 @@ const track = trackSlider((time) => {
     section.setMoment(time);
     if (time != null) pastShown.emit();
 });
-const section = historySection(h('h3', 'History'), {
+const section = historySection(h('h3', 'History', help('docs/guides/history.md')), {
     elements: [track.element, chart.element, visits],
     newest,
     load,

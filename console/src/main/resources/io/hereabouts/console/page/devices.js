@@ -3,7 +3,7 @@
 
 import { get, poll, session } from './api.js';
 import { confirmed } from './dialogs.js';
-import { $, button, h, patch } from './dom.js';
+import { $, button, h, help, patch } from './dom.js';
 import { book, isEditable, saveRules } from './rulebook.js';
 import { editRule } from './ruledialog.js';
 import { FORMS } from './ruleforms.js';
@@ -131,7 +131,7 @@ function renderList() {
     patch(
         $('unrecognized'),
         (guesses.length > 0 || warning !== '') && [
-            h('h2', 'Devices that are not recognized yet'),
+            h('h2', 'Devices that are not recognized yet', help('docs/guides/devices.md#adding-a-device')),
             h(
                 'p.hint',
                 guesses.length > 0 &&

@@ -1,6 +1,6 @@
 // Modal dialogs: questions, and forms that ask before they discard the user's input.
 
-import { button, closer, findAll, h } from './dom.js';
+import { button, closer, findAll, h, help } from './dom.js';
 
 /** @import { Child } from '#elements' */
 
@@ -62,8 +62,9 @@ export const mayDiscard = () => confirmed('Discard your changes?', 'They are not
  * @param {string} title
  * @param {Child} content
  * @param {() => boolean} [isUnsaved]
+ * @param {string} [guide] the page of the documentation that explains the dialog
  */
-export function sheet(title, content, isUnsaved = () => false) {
+export function sheet(title, content, isUnsaved = () => false, guide) {
     const close = () => dialog.close();
     let isSaving = false;
     const cancel = async () => !isSaving && (!isUnsaved() || (await mayDiscard())) && close();
@@ -84,7 +85,7 @@ export function sheet(title, content, isUnsaved = () => false) {
         'dialog.card.sheet',
         // A browser lets a page refuse the cancel event only once in a row, so Escape is handled as a key.
         { ariaLabel: title, onkeydown: (event) => (event.key === 'Escape' ? intercept(event) : undefined) },
-        h('div.row', h('h2', title), closer('Close', cancel)),
+        h('div.row', h('h2', title, guide && help(guide)), closer('Close', cancel)),
         content,
     );
     dialog.oncancel = intercept;

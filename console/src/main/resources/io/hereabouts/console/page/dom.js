@@ -129,6 +129,14 @@ function patchElement(old, element) {
 export const closer = (ariaLabel, onclick) => h('button.quiet', { ariaLabel, title: ariaLabel, onclick }, '×');
 
 /**
+ * Returns a question mark that opens a page of the documentation in another tab. Write the path as one string, so that
+ * ConsoleTest finds it and checks the link.
+ *
+ * @param {string} href such as `docs/guides/alerts.md#alarms`
+ */
+export const help = (href) => h('a.help', { href, target: '_blank', ariaLabel: 'Help', title: 'Help' });
+
+/**
  * Returns a button that does not submit its form.
  *
  * @param {'button' | `button.${string}`} selector

@@ -4,7 +4,7 @@ import { documentOf, entityPath, request, session, statusOf } from './api.js';
 import { attributesOf, splitProperties, suggestedId } from './attributes.js';
 import { categories, suggestCategories } from './categories.js';
 import { confirmed, mayDiscard } from './dialogs.js';
-import { $, button, fill, focused, h, remover } from './dom.js';
+import { $, button, fill, focused, h, help, remover } from './dom.js';
 import { fit, map } from './map.js';
 import { picker } from './picker.js';
 import { shape } from './shape.js';
@@ -195,7 +195,7 @@ function render() {
     };
     fill(
         form,
-        h('h2', stored ? `Edit ${stored.id}` : 'New entity'),
+        h('h2', stored ? `Edit ${stored.id}` : 'New entity', help('docs/guides/console.md#drawing-zones-and-sites')),
         h(
             'label',
             nameKey === 'name' ? 'Name' : `Name (${nameKey})`,

@@ -2,7 +2,7 @@
 // again after each correction of the options. The world changes only when the user presses Import.
 
 import { get, post, request, session } from './api.js';
-import { $, fill, focused, h } from './dom.js';
+import { $, fill, focused, h, help } from './dom.js';
 import { fitDegrees, geoJson, overlay } from './map.js';
 import { editStarted, worldWritten } from './signals.js';
 import { state, update, watch } from './state.js';
@@ -499,7 +499,11 @@ function render() {
     showOnMap(panel.hidden || current?.outcome ? [] : (current?.shapes ?? []));
     if (!current) return;
     const { file, given, preview, outcome } = current;
-    fill(heading, h('h2', file.name), preview && h('span.badge', FORMATS[preview.format]));
+    fill(
+        heading,
+        h('h2', file.name, help('docs/guides/console.md#importing-a-file')),
+        preview && h('span.badge', FORMATS[preview.format]),
+    );
     // The focused text input keeps its text and caret. Otherwise, clearing the input would fill it with the server's
     // guess.
     const before = focused();

@@ -193,7 +193,7 @@ export function editRule(
         event.preventDefault();
         save();
     };
-    const dialog = sheet(title ?? (stored ? `Edit ${stored.name}` : form.title), element, isUnsaved);
+    const dialog = sheet(title ?? (stored ? `Edit ${stored.name}` : form.title), element, isUnsaved, form.guide);
     changed();
     const first = !stored && !main.missing() && sending ? sending : main;
     // On a touch screen, no field is focused, because the keyboard would cover the form.

@@ -33,6 +33,7 @@ import { isMapping, stagesOf, valueAt } from './ruleset.js';
  * @typedef {object} Form
  * @property {string} key the key of the document under which the rule is stored
  * @property {string} title
+ * @property {string} guide the page of the documentation that explains such rules
  * @property {string} example
  * @property {string} [name] the suggested name of a new rule; absent if the rule is named by its topic pattern
  * @property {Keys} [keys] what a new rule begins with
@@ -166,6 +167,7 @@ export const FORMS = {
     sites: {
         key: 'collections',
         title: 'Arrivals at sites',
+        guide: 'docs/guides/alerts.md#geofence-collections',
         example: 'A van arrives at a depot, or leaves a customer.',
         name: 'arrivals',
         keys: { properties: ['name'] },
@@ -193,6 +195,7 @@ export const FORMS = {
     alarm: {
         key: 'alarms',
         title: 'Alarm on a value',
+        guide: 'docs/guides/alerts.md#alarms',
         example: 'A garage is nearly full, or a van is too fast.',
         name: 'alarm',
         fields: [
@@ -211,6 +214,7 @@ export const FORMS = {
     silence: {
         key: 'silence',
         title: 'Silent devices',
+        guide: 'docs/guides/alerts.md#silent-devices',
         example: 'A meter has sent nothing for 15 minutes.',
         name: 'silence',
         fields: [
@@ -227,6 +231,7 @@ export const FORMS = {
     near: {
         key: 'collections',
         title: 'Things near each other',
+        guide: 'docs/guides/neighborhoods.md#events-between-moving-entities',
         example: 'A worker is within 50 m of a truck.',
         name: 'nearby',
         keys: { geofences: { moving: '' } },
@@ -253,6 +258,7 @@ export const FORMS = {
     history: {
         key: 'history',
         title: 'Record history',
+        guide: 'docs/guides/history.md',
         example: 'Keep positions and values, for tracks and charts.',
         name: 'history',
         fields: [
@@ -268,6 +274,7 @@ export const FORMS = {
     device: {
         key: 'publish',
         title: 'Device rule',
+        guide: 'docs/guides/devices.md',
         example: "Read the id and the position from a device's own messages.",
         fields: [
             { name: 'topic', label: 'Topic pattern', example: 'gps/{device}', isRequired: true },
@@ -294,6 +301,7 @@ export const FORMS = {
     webhook: {
         key: 'webhooks',
         title: 'Webhook',
+        guide: 'docs/guides/alerts.md#webhooks',
         example: 'Post events to Slack, Teams, ntfy or a URL of your own.',
         name: 'webhook',
         fields: [

@@ -3,7 +3,7 @@
 import { documentOf, get, poll, request, session, settled } from './api.js';
 import './devices.js';
 import { sheet } from './dialogs.js';
-import { $, button, closer, fill, h, patch } from './dom.js';
+import { $, button, closer, fill, h, help, patch } from './dom.js';
 import { eventRow } from './events.js';
 import { inspect } from './inspector.js';
 import { book, deliveryOf, isEditable, loadRules, problemsOf } from './rulebook.js';
@@ -36,6 +36,14 @@ const HEADINGS = new Map(
         subscriptions: 'Named subscriptions',
     }),
 );
+
+/**
+ * Returns the page that explains the rules under a key. Only named subscriptions have no form.
+ *
+ * @param {string} key
+ */
+const guideOf = (key) =>
+    Object.values(FORMS).find((form) => form.key === key)?.guide ?? 'docs/guides/devices.md#named-subscriptions';
 
 const STATES = {
     ok: () => h('span.badge.good', 'ok'),
@@ -201,7 +209,7 @@ function group(key, rules) {
     };
     return h(
         'section.card',
-        h('div.chips', h('h2', HEADINGS.get(key) ?? key), h('span.badge', number(rules.length))),
+        h('div.chips', h('h2', HEADINGS.get(key) ?? key, help(guideOf(key))), h('span.badge', number(rules.length))),
         h('ul', listed.map(row)),
         listed.length < rules.length &&
             button('button.link', `Show more of the other ${number(rules.length - listed.length)}`, more),

@@ -199,7 +199,7 @@ export async function editText(name) {
         outcome,
     );
     const content = h('div.stack.document', choice, element, actions);
-    const { close, cancel, setSaving } = sheet('Rules as text', content, isUnsaved);
+    const { close, cancel, setSaving } = sheet('Rules as text', content, isUnsaved, 'docs/reference/rules.md');
     area.readOnly = !isEditable();
     area.oninput = () => {
         mark([]);

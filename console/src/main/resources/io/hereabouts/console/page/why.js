@@ -1,7 +1,7 @@
 // The "Why not?" feature, which explains whether a client would receive a publication, without publishing anything.
 
 import { post } from './api.js';
-import { fill, h, pairs, valuesOf } from './dom.js';
+import { fill, h, help, pairs, valuesOf } from './dom.js';
 import { number } from './values.js';
 
 /** @import { Answer, Explanation, Publication } from '#api' */
@@ -141,7 +141,7 @@ export function whyNotForm(client, topicFilter = '') {
     return h(
         'form.stack',
         { onsubmit, ariaLabel: 'Why not?' },
-        h('h3', 'Would this client get a message?'),
+        h('h3', 'Would this client get a message?', help('docs/guides/troubleshooting.md#missing-messages')),
         h(
             'div.fields',
             field('Topic name', 'topic', { value: exampleTopic(topicFilter), required: true }),
