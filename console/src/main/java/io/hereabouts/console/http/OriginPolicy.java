@@ -28,8 +28,9 @@ public final class OriginPolicy implements Handler {
      */
     private static final Pattern LITERAL = Pattern.compile("localhost|\\d+(\\.\\d+){3}|\\[[0-9a-f:.]+]");
 
-    private static final String POLICY =
-            "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    /** The page loads images from OpenStreetMap only if the user asks for streets; see background.js. */
+    private static final String POLICY = "default-src 'self'; img-src 'self' https://tile.openstreetmap.org;"
+            + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     /** The paths at which a POST only reads, because its body is a query. */
     private static final Set<String> QUERIES =

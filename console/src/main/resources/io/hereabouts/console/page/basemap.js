@@ -86,10 +86,15 @@ function pointStyles(kind, zoom) {
     /** @param {import('ol/style/Circle.js').Options} options */
     const circle = (options) => new Circle({ declutterMode: 'none', ...options });
     if (kind.name === 'site') {
-        const radius = clamp(0.6 * zoom - 5.6, 1.8, 5);
+        const radius = clamp(0.6 * zoom - 5.6, showsFew ? 3.5 : 1.8, 5);
         const color = paint(kind.colour);
         if (zoom < 15)
-            return [new Style({ zIndex: level('site'), image: circle({ radius, fill: fill(faded(color, 0.65)) }) })];
+            return [
+                new Style({
+                    zIndex: level('site'),
+                    image: circle({ radius, fill: fill(faded(color, showsFew ? 0.9 : 0.65)) }),
+                }),
+            ];
         // The mode 'obstacle' keeps street labels from covering the site.
         const image = circle({
             radius,

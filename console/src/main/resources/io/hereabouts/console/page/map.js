@@ -47,18 +47,6 @@ export const map = new ol.Map({
     interactions: ol.interaction.defaults.defaults({ onFocusOnly: false, doubleClickZoom: false }),
 });
 
-if (session.backgroundTiles) {
-    const attributions = h('span', session.backgroundAttribution).outerHTML;
-    map.addLayer(
-        new ol.layer.Tile({
-            zIndex: -1,
-            opacity: 0.6,
-            source: new ol.source.XYZ({ url: session.backgroundTiles, attributions }),
-        }),
-    );
-    map.addControl(new ol.control.Attribution({ collapsible: false }));
-}
-
 scheme.addEventListener('change', () => map.getLayers().forEach((layer) => layer.changed()));
 
 /**

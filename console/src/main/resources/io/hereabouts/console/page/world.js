@@ -2,6 +2,7 @@
 // version changes.
 
 import { get, latest, poll, queryString, session } from './api.js';
+import './background.js';
 import { categoryColour, setShownCategories } from './basemap.js';
 import { categories, childrenOf, hidden, isWithin, setCategories, show, showOnly } from './categories.js';
 import { $, fill, h, patch } from './dom.js';

@@ -46,7 +46,7 @@ public final class Browser implements AutoCloseable {
 
     private final ChromeDriver driver;
 
-    public Browser() {
+    public Browser(String... chromiumArguments) {
         ChromeOptions options = new ChromeOptions()
                 .setBinary(onPath("chromium", "chromium-browser", "google-chrome"))
                 .addArguments(
@@ -55,7 +55,8 @@ public final class Browser implements AutoCloseable {
                         "--disable-quic",
                         "--disable-component-update",
                         "--force-color-profile=srgb",
-                        "--window-size=1440,1100");
+                        "--window-size=1440,1100")
+                .addArguments(chromiumArguments);
         if (System.getProperty("user.name").equals("root")) {
             options.addArguments("--no-sandbox");
         }

@@ -63,6 +63,7 @@ class ConsolePageIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static final String BACKGROUND = "#f6f5f1";
+    private static final String BLACK_TILE = "#626260";
     private static final String ROAD = "#fde9b8";
     private static final String STAGE_0 = "#2563eb";
     private static final String STAGE_1 = "#db2777";
@@ -71,6 +72,7 @@ class ConsolePageIT {
 
     private final Started started = new Started();
     private Browser browser;
+    private TileServer tiles;
     private TestKafka kafka;
     private MeterRegistry metrics;
     private URI url;
@@ -125,7 +127,8 @@ class ConsolePageIT {
         stack.startTracker(endpoint.metrics());
         metrics = endpoint.metrics();
         port = stack.mqttPort();
-        browser = started.add(new Browser());
+        tiles = started.add(new TileServer(directory));
+        browser = started.add(new Browser(tiles.chromiumArguments()));
     }
 
     @AfterEach
@@ -180,6 +183,25 @@ class ConsolePageIT {
             browser.sees("#dialog", "public/34");
             openAs("admin", "Operations");
         }
+    }
+
+    @Test
+    void shouldLoadStreetsOnlyAfterAClickAndRememberTheChoice() {
+        openAs("admin", "World");
+        browser.sees("#streets", "contacts tile.openstreetmap.org");
+        browser.sees(0.02, -0.005, ROAD);
+        assertThat(tiles.requests()).isEmpty();
+
+        browser.press("#streets", "Show streets");
+        browser.sees(-0.03, 0.025, BLACK_TILE);
+        browser.sees("#map", "© OpenStreetMap contributors");
+        assertThat(tiles.requests()).contains("/14/8190/8190.png from " + url);
+
+        browser.open(url);
+        browser.press("#streets", "Hide streets");
+        browser.sees(-0.03, 0.025, BACKGROUND);
+        browser.open(url);
+        browser.sees("#streets", "Show streets");
     }
 
     @Test
