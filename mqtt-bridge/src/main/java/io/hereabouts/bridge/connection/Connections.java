@@ -294,13 +294,13 @@ public final class Connections implements AutoCloseable {
         if (will != null) {
             location.recordEntity(will.key());
         }
-        var geofences = new GeofenceQuota(openQuota(client), config.names());
+        var quota = new PublishQuota(openQuota(client), config.names());
         var publisher = publishing.backpressure().open(client.chargedUser());
         PublishIntake publishes = new InboundPublishes(
-                client, transport, publisher, reader, publishing, received, location, geofences, refusals);
+                client, transport, publisher, reader, publishing, received, location, quota, refusals);
         if (client.isFieldEdge()) {
             publishes = new UplinkIntake(
-                    client, transport, publishes, fieldEdges.orElseThrow(), publishing, security, geofences, refusals);
+                    client, transport, publishes, fieldEdges.orElseThrow(), publishing, security, quota, refusals);
             transport.raisePacketLimit(UploadSummary.ENVELOPE_BYTES);
         }
         transport.accept(

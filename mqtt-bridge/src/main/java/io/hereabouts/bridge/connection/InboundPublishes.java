@@ -33,7 +33,7 @@ final class InboundPublishes implements PublishIntake {
     private final Publishing publishing;
     private final ReceivedPublishes received;
     private final ConnectionLocation location;
-    private final GeofenceQuota geofences;
+    private final PublishQuota quota;
     private final Refusals refusals;
     private final Transport transport;
     private final Backpressure.Publisher publisher;
@@ -46,7 +46,7 @@ final class InboundPublishes implements PublishIntake {
             Publishing publishing,
             ReceivedPublishes received,
             ConnectionLocation location,
-            GeofenceQuota geofences,
+            PublishQuota quota,
             Refusals refusals) {
         this.client = client;
         this.transport = transport;
@@ -55,7 +55,7 @@ final class InboundPublishes implements PublishIntake {
         this.publishing = publishing;
         this.received = received;
         this.location = location;
-        this.geofences = geofences;
+        this.quota = quota;
         this.refusals = refusals;
     }
 
@@ -82,7 +82,7 @@ final class InboundPublishes implements PublishIntake {
     }
 
     private CompletableFuture<Void> publish(int packetId, ApplicationMessage message) throws RefusedException {
-        PublicationReader.Authorized authorized = reader.authorize(client, message);
+        PublicationReader.Authorized authorized = charged(message, () -> reader.authorize(client, message));
         String key = authorized.key();
         if (authorized.isReplayed()) {
             publisher.pauseUntil(publishing.replayPermit());
@@ -92,16 +92,22 @@ final class InboundPublishes implements PublishIntake {
         publishing.checkAvailable(message.qos());
         Optional<String> geofence = message.properties().first(reader.names().geofence());
         if (geofence.isPresent()) {
-            geofences.parse(geofence.get());
+            quota.parseGeofence(geofence.get());
         }
-        Placement own = reader.placement(authorized);
-        Publication publication = reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized)));
+        Placement own = charged(message, () -> reader.placement(authorized));
+        Placement placement = own.withFallbackLocation(fallbackLocation(authorized));
+        Publication publication = charged(message, () -> reader.record(authorized, placement));
         publishing.checkRetained(client.chargedUser(), key, publication);
         if (own.location() == null || !authorized.isAboutPublisher()) {
             return write(packetId, key, publication);
         }
         CompletableFuture<Void> moved = location.move(own.location());
         return write(packetId, key, publication).thenCompose(stored -> moved);
+    }
+
+    /** Runs a step that can evaluate a publish rule. Without any rule, the step is too cheap to be measured. */
+    private <T> T charged(ApplicationMessage message, PublishQuota.Step<T> step) throws RefusedException {
+        return reader.hasRules() ? quota.applyRule(message, step) : step.run();
     }
 
     /**

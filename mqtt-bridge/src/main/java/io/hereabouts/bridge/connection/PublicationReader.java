@@ -139,6 +139,10 @@ final class PublicationReader {
         }
     }
 
+    boolean hasRules() {
+        return !devices.current().publish().isEmpty();
+    }
+
     private static boolean hasGrantOn(Client client, String topic) {
         return client.acl().map(acl -> acl.hasPublishGrantOn(topic)).orElse(true);
     }

@@ -54,7 +54,7 @@ final class UplinkIntake implements PublishIntake {
     private final FieldEdges.Upload upload;
     private final Publishing publishing;
     private final Security security;
-    private final GeofenceQuota geofences;
+    private final PublishQuota quota;
     private final Refusals refusals;
     private final AtomicLong unwrittenBytes = new AtomicLong();
 
@@ -70,7 +70,7 @@ final class UplinkIntake implements PublishIntake {
             FieldEdges fieldEdges,
             Publishing publishing,
             Security security,
-            GeofenceQuota geofences,
+            PublishQuota quota,
             Refusals refusals) {
         this.client = client;
         this.transport = transport;
@@ -79,7 +79,7 @@ final class UplinkIntake implements PublishIntake {
         this.upload = fieldEdges.open(Objects.requireNonNullElse(client.chargedUser(), ""));
         this.publishing = publishing;
         this.security = security;
-        this.geofences = geofences;
+        this.quota = quota;
         this.refusals = refusals;
     }
 
@@ -182,7 +182,7 @@ final class UplinkIntake implements PublishIntake {
             client.checkMayReportLocation();
         }
         if (summary.geofence() != null) {
-            geofences.parse(summary.geofence());
+            quota.parseGeofence(summary.geofence());
         }
         Publication publication = publishing.points().locate(key, fieldEdges.unwrap(relayed));
         String user = client.chargedUser();
