@@ -2,8 +2,10 @@
 // OpenStreetMap only after the user has asked for it. OriginPolicy.java allows images from that server.
 
 import { session } from './api.js';
+import { categories } from './categories.js';
 import { $, h } from './dom.js';
 import { map } from './map.js';
+import { worldChanged } from './signals.js';
 
 const SERVER = 'tile.openstreetmap.org';
 const CHOICE = 'streets';
@@ -75,7 +77,11 @@ if (session.backgroundTiles) {
     const attributions = h('span', session.backgroundAttribution).outerHTML;
     layer.setSource(new ol.source.XYZ({ url: session.backgroundTiles, attributions }));
 } else {
-    $('streets').hidden = false;
+    // A world model with roads and buildings, such as that of the demo, is a street map already.
+    worldChanged.listen(() => {
+        $('streets').hidden = !layer.getSource() && categories.has('road') && categories.has('building');
+    });
+    $('streets').hidden = session.permissions.readWorld;
     $('streets-switch').onclick = () => show(!layer.getSource());
     show(withStorage((storage) => storage.getItem(CHOICE)) === 'true');
 }
