@@ -45,7 +45,7 @@ sealed interface Dialect permits PostgisDialect, SqliteDialect {
 
     void dropSegment(Sql sql, String table) throws SQLException;
 
-    /** Returns a statement that deletes a limited number of the rows that satisfy a condition. */
+    /** Returns a statement that deletes {@code limit} rows that satisfy a condition, or all if there are fewer. */
     String deleteAtMost(int limit, String table, String condition);
 
     /** Loads messages into a segment in bulk. A message replaces any earlier message with the same key. */

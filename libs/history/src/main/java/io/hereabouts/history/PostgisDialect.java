@@ -144,7 +144,8 @@ final class PostgisDialect implements Dialect {
 
     @Override
     public String deleteAtMost(int limit, String table, String condition) {
-        return "DELETE FROM %1$s WHERE ctid = ANY (ARRAY(SELECT ctid FROM %1$s WHERE %2$s LIMIT %3$s))"
+        // Without FOR UPDATE, rows that another transaction is deleting would count toward the limit.
+        return "DELETE FROM %1$s WHERE ctid = ANY (ARRAY(SELECT ctid FROM %1$s WHERE %2$s LIMIT %3$s FOR UPDATE))"
                 .formatted(table, condition, limit);
     }
 

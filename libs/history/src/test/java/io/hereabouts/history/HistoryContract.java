@@ -71,8 +71,8 @@ abstract class HistoryContract {
 
     private final List<String> deadLetters = new ArrayList<>();
     private Dialect dialect;
-    private HistoryDatabase database;
     private HistoryQueries queries;
+    HistoryDatabase database;
 
     abstract Dialect newDialect(Path directory);
 

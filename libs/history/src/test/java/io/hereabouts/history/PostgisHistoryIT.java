@@ -1,13 +1,17 @@
 package io.hereabouts.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.world.postgis.PostgisConnection;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +22,32 @@ class PostgisHistoryIT extends HistoryContract {
     @Override
     Dialect newDialect(Path directory) {
         return new PostgisDialect(PostgisConnection.of(postgis.url(), postgis.user(), postgis.password()));
+    }
+
+    @Test
+    void shouldCompleteAnErasureWhileAnotherRecorderErasesSomeOfItsMessages() throws Exception {
+        Partition log = new Partition().add(NOON, "van/1", Publications.fix("fleet/1", NOON, 1, "1"));
+        // This makes van/1 the first row, in the table as well as in its index.
+        log.recordWith(FLEET);
+        IntStream.range(0, Erasures.ROWS_PER_STEP)
+                .forEach(i -> log.add(NOON, VAN, Publications.fix("fleet/7", NOON, 1, "1")));
+        log.recordWith(FLEET);
+        FutureTask<Boolean> allVans = new FutureTask<>(() -> {
+            database.write(sql -> Erasures.apply(sql, List.of(new Change.Erasure("van/", true, NOON, NOON, null))));
+            return true;
+        });
+        String waiting =
+                "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
+
+        database.write(sql -> {
+            Erasures.apply(sql, List.of(new Change.Erasure("van/1", false, NOON, NOON, null)));
+            new Thread(allVans).start();
+            await().atMost(Duration.ofMinutes(1)).until(() -> postgis.sql(waiting), "1"::equals);
+        });
+        allVans.get();
+        Recorder.finishErasures(database);
+
+        assertThat(postgis.sql("SELECT count(*) FROM history.messages")).isEqualTo("0");
     }
 
     @Test
