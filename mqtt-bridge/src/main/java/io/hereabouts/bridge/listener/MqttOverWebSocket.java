@@ -17,8 +17,8 @@ import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocket08FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
-import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -63,8 +63,12 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (event instanceof HandshakeComplete) {
-            String decoder = ctx.pipeline().context(WebSocketFrameDecoder.class).name();
-            ctx.pipeline().addBefore(decoder, null, new FirstFrameSplitter());
+            // This decoder also reads version 13. Netty takes a request without a version for a much older draft.
+            ChannelHandlerContext decoder = ctx.pipeline().context(WebSocket08FrameDecoder.class);
+            if (decoder == null) {
+                throw protocolError("the WebSocket handshake has no Sec-WebSocket-Version");
+            }
+            ctx.pipeline().addBefore(decoder.name(), null, new FirstFrameSplitter());
         }
         super.userEventTriggered(ctx, event);
     }

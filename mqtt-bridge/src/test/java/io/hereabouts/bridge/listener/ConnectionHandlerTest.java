@@ -169,6 +169,16 @@ class ConnectionHandlerTest {
     }
 
     @Test
+    void shouldRefuseAWebSocketThatHasNoVersion() {
+        String upgrade =
+                new String(ClientBytes.UPGRADE, US_ASCII).replace("Sec-WebSocket-Version: 13", "Origin: http://edge");
+
+        edge.open(MqttListener.WEBSOCKET).send(upgrade.getBytes(US_ASCII));
+
+        assertThat(edge.refusals).containsExactly("invalid_packet");
+    }
+
+    @Test
     void shouldLetOtherTasksRunBetweenManyUsesOfALongAlias() {
         ScriptedConnection client = edge.accepted(connect("c")).send(aliased("t".repeat(65_535), 1));
         int packets = 100;
