@@ -233,8 +233,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
     }
 
     /**
-     * Checks that the MQTT ports are free, and that the security file and {@code rules.file} are valid. These checks need
-     * no Kafka, so a process can make them before it starts Kafka or waits for it.
+     * Checks that the MQTT ports are free, and that the security file and {@code rules.file} are valid. These checks
+     * need no Kafka, so a process can make them before it starts Kafka or waits for it.
      *
      * @throws IllegalStateException with the cause, if an edge could not start
      */

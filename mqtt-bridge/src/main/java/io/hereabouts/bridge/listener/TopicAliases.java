@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Topic Aliases that a client has set on one connection (MQTT 5.0 §3.3.2.3.4). Each connection has
- * {@link #OWN_BYTES} for their topic names. Unusually long names take the rest from a budget that all connections share.
- * Confined to the connection's event loop.
+ * {@link #OWN_BYTES} for their topic names. Unusually long names take the rest from a budget that all connections
+ * share. Confined to the connection's event loop.
  */
 final class TopicAliases {
 

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Kafka header {@code user} in the Kafka topics {@code publications}, {@code retained} and {@code interests}. It
  * names, in UTF-8, the user against whose share of a limit the record counts; the name of anonymous clients is empty.
- * Records from an edge without a security file do not have this header. In the Kafka topic
- * {@code state}, the header names the owner of the entity, as the tracker stores it. In {@code rules}, it names the author of a version. Stateless.
+ * Records from an edge without a security file do not have this header. In the Kafka topic {@code state}, the header
+ * names the owner of the entity, as the tracker stores it. In {@code rules}, it names the author of a version.
+ * Stateless.
  */
 public final class UserHeader {
 

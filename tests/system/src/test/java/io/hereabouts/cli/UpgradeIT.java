@@ -138,7 +138,8 @@ class UpgradeIT {
                 "publish: [{topic: 'fleet/{id}', entity: 'van/{id}', location: {lon: /lon, lat: /lat}}]");
         Files.writeString(
                 home.resolve("tracker.yaml"),
-                "collections: {customers: {topic: 'fleet/#', geofences: {stages: [{categories: [site]}]}, distance: 50}}");
+                "collections: {customers: {topic: 'fleet/#',"
+                        + " geofences: {stages: [{categories: [site]}]}, distance: 50}}");
     }
 
     /** Leaves a van inside site 12, a retained message, and two offline sessions with queued messages. */

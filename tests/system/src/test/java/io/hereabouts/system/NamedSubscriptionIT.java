@@ -496,7 +496,8 @@ class NamedSubscriptionIT {
                 roles:
                   reader:
                     permissions: [%s]
-                    subscribe: [{topics: ['public/#', '+/events/#', '$hereabouts/events/open/#', '$hereabouts/+/ovens/#']}]
+                    subscribe:
+                      - topics: ['public/#', '+/events/#', '$hereabouts/events/open/#', '$hereabouts/+/ovens/#']
                 """;
         Path next = Files.writeString(directory.resolve("next"), yaml.formatted(permission));
         return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);

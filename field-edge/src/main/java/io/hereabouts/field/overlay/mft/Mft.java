@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The brokers form a {@link SpanningTree}. Each broker stores the filters of every subscriber and the next hop to
  * it, and forwards a publication only towards matching subscribers. A publication for an unreachable subscriber is
- * queued, and is replayed when the subscriber or a broker on the path has migrated. docs/design/field-edges.md lists the
- * rules that the paper leaves open, and the cases in which publications are lost.
+ * queued, and is replayed when the subscriber or a broker on the path has migrated. docs/design/field-edges.md lists
+ * the rules that the paper leaves open, and the cases in which publications are lost.
  *
  * <p>A subscriber is either a peer that runs an {@link MftSubscriber}, or is registered by the host with
  * {@link #subscribe}. The filters of the host's subscribers are flooded again every 10 s, which repairs routes after a
