@@ -167,7 +167,6 @@ class DocumentationIT {
 
     /** Allows a poll that times out on a busy machine, or asks for the progress of an import that has just ended. */
     private static void assertNoErrors(Browser browser) {
-        assertThat(browser.errors())
-                .allMatch(error -> error.matches(".*(status of (429|503)|/api/uploads/.* 404).*"));
+        assertThat(browser.errors()).allMatch(error -> error.matches(".*(status of (429|503)|/api/uploads/.* 404).*"));
     }
 }
