@@ -159,7 +159,7 @@ class DescriptorParserTest {
                 refused++;
             }
         }
-        assertThat(refused).isBetween(3_000, 7_800);
+        assertThat(refused).isBetween(Trials.scaled(750), Trials.scaled(1_950));
     }
 
     @ParameterizedTest
