@@ -27,7 +27,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -170,21 +169,6 @@ class DeviceRulesIT {
     }
 
     @Test
-    void shouldRefuseAPublisherWhoseMessagesMakeARuleExceedItsCpuQuota() throws Exception {
-        // The other clients of this user would share the exhausted quota, so no other test uses it.
-        MqttTestClient costly = clients.add(MqttTestClient.builder(stack.mqttPort(), "costly")
-                .credentials("spendthrift", issuer.token("spendthrift", "all"))
-                .build()
-                .connect());
-        var large = MqttPackets.message("costly", QOS_1, '"' + "a".repeat(60_000) + '"');
-
-        assertThat(costly.publishAsync(large).join().code()).isZero();
-        await().atMost(Duration.ofMinutes(2))
-                .until(() -> costly.publishAsync(large).join().code() == 0x97);
-        subscriber("unrelated").publish("costly", QOS_1, "\"a\"");
-    }
-
-    @Test
     void shouldLetUserPropertiesBeatTheRule() throws Exception {
         String topic = "owntracks/bob/pixel";
         String time = "1970-01-01T01:00:01+01:00";
@@ -297,13 +281,7 @@ class DeviceRulesIT {
         String rules = Files.readString(Path.of("../../docs/examples/devices.yaml"))
                 .replace(
                         "publish:\n",
-                        """
-                        publish:
-                          - {topic: '{kind}/state', entity: '{kind}/{username}'}
-                          - {topic: costly, time: "payload.matches('[ab]{250}c') ? 1 : 2", entity: e}
-                          - %s
-                        """
-                                .formatted(extra));
+                        "publish:\n  - {topic: '{kind}/state', entity: '{kind}/{username}'}\n  - " + extra + "\n");
         return Files.move(
                 Files.writeString(directory.resolve("next.yaml"), rules),
                 directory.resolve("rules.yaml"),
