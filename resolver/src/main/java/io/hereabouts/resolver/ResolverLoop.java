@@ -382,11 +382,20 @@ final class ResolverLoop implements PerGeneration.Part {
         writer.flush();
         if (!current.epoch().hasFailed()) {
             try {
-                consumer.commitSync(current.epoch().checkpoint());
+                commitSync(current.epoch().checkpoint());
             } catch (RebalanceInProgressException | CommitFailedException e) {
                 LOG.debug(
                         "Failed to commit offsets; the next owner processes the last records again: {}", e.toString());
             }
+        }
+    }
+
+    private void commitSync(Map<TopicPartition, OffsetAndMetadata> checkpoint) {
+        try {
+            consumer.commitSync(checkpoint);
+        } catch (WakeupException e) {
+            // The wakeup of close() was meant for a poll. It interrupts only one call.
+            consumer.commitSync(checkpoint);
         }
     }
 
