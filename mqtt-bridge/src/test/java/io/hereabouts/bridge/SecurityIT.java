@@ -337,7 +337,7 @@ class SecurityIT {
                     .extracting(code -> code.getCode())
                     .containsExactly(2, 0x87);
             assertThat(mixed.getReasonString().orElseThrow().toString())
-                    .contains("not authorized to subscribe to private without a neighborhood");
+                    .contains("not authorized to subscribe to private: no grant covers the whole topic filter");
         }
     }
 

@@ -220,10 +220,15 @@ final class SubscribeRules {
             return new Serve(wanted);
         }
         if (!security.maySubscribe(client.acl(), wanted.topicFilter(), neighborhood, wanted.constraint())) {
+            if (client.acl()
+                    .filter(acl -> acl.hasSubscribeGrantOn(wanted.topicFilter(), /* geofence= */ false))
+                    .isPresent()) {
+                return notAuthorized(wanted, describe(wanted.constraint(), neighborhood.isPresent()));
+            }
             String hint = TrackerTopics.mayMatchEvents(wanted.topicFilter().value())
-                    ? "; a grant for events has to name $hereabouts/, which '#' does not match"
+                    ? " (a grant of '#' does not include events)"
                     : "";
-            return notAuthorized(wanted, describe(wanted.constraint(), neighborhood.isPresent()) + hint);
+            return notAuthorized(wanted, ": no grant covers the whole topic filter" + hint);
         }
         Admission admission = client.admission().orElseThrow();
         if (!access.mayJoinGroup(admission, wanted)) {
