@@ -152,9 +152,7 @@ public final class StateCommand implements Callable<Integer> {
             throw new InputException("--history needs --forget; to read the history, use 'hereabouts history'");
         }
         if (entity != null && history) {
-            // An entity can have a history although its state has expired or was forgotten.
-            console.send("DELETE", "/api/state/" + ConsoleClient.escaped(entity) + "?history=true", "");
-            return reportForgotten(1);
+            return erase(entity);
         }
         if (entity != null) {
             JsonNode feature = warn(console.send("GET", "/api/state/" + ConsoleClient.escaped(entity), ""));
@@ -229,6 +227,17 @@ public final class StateCommand implements Callable<Integer> {
             console.send("POST", "/api/state/forget", Json.of(Map.of("entities", ids, "history", history)));
         }
         return ids.size();
+    }
+
+    /** Erases even an unknown entity, because a history can outlast a state that has expired or was forgotten. */
+    private int erase(String id) throws Exception {
+        String path = "/api/state/" + ConsoleClient.escaped(id);
+        boolean isUnknown = console.exchange("GET", path, "", Map.of()).statusCode() == 404;
+        console.send("DELETE", path + "?history=true", "");
+        if (isUnknown) {
+            findings.warn("'" + id + "' has no latest state; if the id is misspelled, nothing is erased");
+        }
+        return reportForgotten(isUnknown ? 0 : 1);
     }
 
     private int reportForgotten(int count) {

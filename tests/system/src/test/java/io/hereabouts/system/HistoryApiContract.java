@@ -268,7 +268,10 @@ abstract class HistoryApiContract {
         api.expect(200, "POST", "state/forget", "{'prefix':'taxi/'}");
         await().until(() -> get("state?prefix=taxi/").path("features").isEmpty());
 
-        run(new StateCommand(), new StringWriter(), Stream.of("taxi/a", "--forget", "--history"));
+        StringWriter warnings = new StringWriter();
+        assertThat(run(new StateCommand(), warnings, Stream.of("taxi/a", "--forget", "--history")))
+                .startsWith("forgot 0 entities");
+        assertThat(warnings.toString()).contains("'taxi/a' has no latest state");
         run(new StateCommand(), new StringWriter(), Stream.of("--prefix=taxi/b", "--forget", "--history"));
         api.expect(204, "POST", "state/forget", "{'entities':['taxi/c'],'history':true}");
 
