@@ -63,7 +63,7 @@ const csvButton = (id, list, query, range) =>
 /** @param {Visits} answer */
 function noticeOf({ visits, recording }) {
     if (isBehind(recording)) return h('p.warning', 'Visits may be missing, because the recorder is behind.');
-    return !visits.length && h('p.hint', 'No visits are recorded. Visits need a rule for arrivals at sites.');
+    return !visits.length && h('p.hint', 'No visits: no rule for arrivals has recorded one in this period.');
 }
 
 /**
