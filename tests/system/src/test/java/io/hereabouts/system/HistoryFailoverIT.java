@@ -253,9 +253,9 @@ class HistoryFailoverIT {
                     .until(() -> groups.trackers(cluster.topics.at(new Generation(2, 3)))
                                     .lag()
                             == 0);
-            assertThat(groups.members(cluster.topics.recorderGroup()))
-                    .as("the old consumer group")
-                    .isEmpty();
+            // The recorder can rejoin its deleted group before it notices that the Kafka topic is gone.
+            await("the recorder to leave the old consumer group")
+                    .until(() -> groups.members(cluster.topics.recorderGroup()).orElse(0) == 0);
         }
         Instant now = Instant.now();
         for (String path : List.of("history/track/none", "history/visits?entity=none")) {
