@@ -68,6 +68,13 @@ class DocumentationIT {
     }
 
     @Test
+    void shouldRunTheHistoryGuide() throws Exception {
+        try (Walkthrough reader = new Walkthrough(checkout, "docs/guides/history.md", QUICK_JVM)) {
+            reader.followToEnd();
+        }
+    }
+
+    @Test
     void shouldRunTheCityTutorial() throws Exception {
         try (Walkthrough reader = new Walkthrough(checkout, "docs/tutorials/city.md", QUICK_JVM);
                 Browser browser = new Browser()) {
