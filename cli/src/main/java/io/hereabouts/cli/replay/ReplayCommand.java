@@ -29,7 +29,6 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -164,7 +163,7 @@ public final class ReplayCommand implements Callable<Integer> {
 
     private ReplayReport run(ReplayConfig config, PublicationSink sink) throws ReplayFailedException, InputException {
         try (ReplayProgressBar bar = new ReplayProgressBar(spec.commandLine().getErr())) {
-            return Replay.run(config, sink, PaceClock.SYSTEM, bar, new SimpleMeterRegistry());
+            return Replay.run(config, sink, PaceClock.SYSTEM, bar);
         } catch (ReplayFailedException e) {
             // After Ctrl-C, the published ids are still compared with the world model. Users stop a slow replay when
             // no message arrives, and unknown entities may be the reason.

@@ -30,7 +30,7 @@ public final class BadLineException extends Exception {
         return kind;
     }
 
-    /** The kinds of errors. Their names in lower case appear in metrics, reports and the reject file. */
+    /** The kinds of errors. Their names in lower case appear in reports and the reject file. */
     enum Kind {
         ENCODING,
         TOO_LONG,

@@ -4,7 +4,6 @@ import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,13 +49,12 @@ public final class Replay {
      * @throws ReplayFailedException if the sink or a temporary file fails, or the thread is interrupted;
      *     the exception contains a report of the work until then
      */
-    public static ReplayReport run(
-            ReplayConfig config, PublicationSink sink, PaceClock clock, ReplayProgress progress, MeterRegistry metrics)
+    public static ReplayReport run(ReplayConfig config, PublicationSink sink, PaceClock clock, ReplayProgress progress)
             throws IOException, ReplayFailedException {
         long begun = clock.nanoTime();
         checkFiles(config);
         try (RejectFile rejects = config.rejects() == null ? null : RejectFile.open(config.rejects())) {
-            ReplayCounters counters = new ReplayCounters(progress, rejects, metrics);
+            ReplayCounters counters = new ReplayCounters(progress, rejects);
             Replay replay = new Replay(config, sink, clock, progress, counters);
             String failure;
             Exception cause;

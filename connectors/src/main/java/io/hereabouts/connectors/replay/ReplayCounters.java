@@ -1,8 +1,6 @@
 package io.hereabouts.connectors.replay;
 
 import io.hereabouts.runtime.publish.PublicationSink;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -16,16 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the lines of a replay by outcome, and passes problems on to the progress listener and the reject file. Not
  * thread-safe.
- *
- * <p>Its metrics are {@code hereabouts.replay.sent}, {@code hereabouts.replay.bad.lines} with the tag {@code reason},
- * and {@code hereabouts.replay.warnings} with the tag {@code kind}.
  */
 final class ReplayCounters implements RowReader.Listener {
 
     private final ReplayProgress progress;
     private final @Nullable RejectFile rejects;
-    private final MeterRegistry metrics;
-    private final Counter sentCounter;
     private final Map<String, Long> badLines = new TreeMap<>();
     private final Map<String, Long> warnings = new TreeMap<>();
     private long lines;
@@ -36,11 +29,9 @@ final class ReplayCounters implements RowReader.Listener {
     private long firstEvent = Long.MAX_VALUE;
     private long lastEvent = Long.MIN_VALUE;
 
-    ReplayCounters(ReplayProgress progress, @Nullable RejectFile rejects, MeterRegistry metrics) {
+    ReplayCounters(ReplayProgress progress, @Nullable RejectFile rejects) {
         this.progress = progress;
         this.rejects = rejects;
-        this.metrics = metrics;
-        this.sentCounter = metrics.counter("hereabouts.replay.sent");
     }
 
     @Override
@@ -71,7 +62,6 @@ final class ReplayCounters implements RowReader.Listener {
     private void reject(Path file, Charset encoding, long line, String reason, String detail, byte[] text)
             throws IOException {
         badLines.merge(reason, 1L, Long::sum);
-        metrics.counter("hereabouts.replay.bad.lines", "reason", reason).increment();
         if (rejects != null) {
             rejects.add(file, encoding, line, reason, detail, text);
         }
@@ -80,7 +70,6 @@ final class ReplayCounters implements RowReader.Listener {
     @Override
     public void warning(Path file, long line, RowWarning warning) {
         warnings.merge(warning.tag(), 1L, Long::sum);
-        metrics.counter("hereabouts.replay.warnings", "kind", warning.tag()).increment();
         progress.warning(file, line, warning);
     }
 
@@ -93,7 +82,6 @@ final class ReplayCounters implements RowReader.Listener {
         firstEvent = Math.min(firstEvent, eventTime);
         lastEvent = Math.max(lastEvent, eventTime);
         sent++;
-        sentCounter.increment();
         progress.sent(sent, eventTime);
     }
 

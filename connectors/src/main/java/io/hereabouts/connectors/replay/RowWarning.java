@@ -16,7 +16,7 @@ public enum RowWarning {
         this.text = text;
     }
 
-    /** Returns the name of this warning in metrics and reports, such as {@code no_fix}. */
+    /** Returns the name of this warning in reports, such as {@code no_fix}. */
     public String tag() {
         return name().toLowerCase(Locale.ROOT);
     }

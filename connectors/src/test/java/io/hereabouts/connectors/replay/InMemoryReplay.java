@@ -3,7 +3,6 @@ package io.hereabouts.connectors.replay;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.Publication;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +28,6 @@ abstract class InMemoryReplay {
 
     final RecordingSink sink = new RecordingSink();
     final SteppedClock clock = new SteppedClock();
-    final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
     final List<String> bad = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
 
@@ -50,7 +48,7 @@ abstract class InMemoryReplay {
                 warnings.add(file.getFileName() + ":" + line + " " + warning);
             }
         };
-        return Replay.run(config, sink, clock, progress, metrics);
+        return Replay.run(config, sink, clock, progress);
     }
 
     ReplayConfig config(Path file, String mapping) throws InvalidMappingException {

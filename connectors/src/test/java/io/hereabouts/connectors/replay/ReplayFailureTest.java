@@ -85,12 +85,6 @@ class ReplayFailureTest extends InMemoryReplay {
         assertThat(report.warnings()).isEqualTo(Map.of("overlap_earlier", 1L));
         assertThat(report.lines()).isEqualTo(13);
         assertThat(report.sent() + report.bad() + 2).as("header and empty line").isEqualTo(report.lines());
-        assertThat(metrics.get("hereabouts.replay.bad.lines")
-                        .tag("reason", "time_gap")
-                        .counter()
-                        .count())
-                .isEqualTo(1);
-        assertThat(metrics.get("hereabouts.replay.sent").counter().count()).isEqualTo(3);
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.process.Background;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -81,12 +80,7 @@ final class Austin {
     static CompletableFuture<Void> replay(Path file, Mapping mapping, KafkaConnection kafka, TopicCatalogue topics) {
         return Background.run(() -> {
             try (KafkaPublicationSink sink = KafkaPublicationSink.open(kafka, topics)) {
-                Replay.run(
-                        ReplayConfig.of(List.of(file), mapping),
-                        sink,
-                        PaceClock.SYSTEM,
-                        ReplayProgress.SILENT,
-                        new SimpleMeterRegistry());
+                Replay.run(ReplayConfig.of(List.of(file), mapping), sink, PaceClock.SYSTEM, ReplayProgress.SILENT);
             } catch (Exception e) {
                 throw new CompletionException(e);
             }

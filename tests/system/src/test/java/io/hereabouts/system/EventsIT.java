@@ -21,7 +21,6 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.Ports;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -212,7 +211,7 @@ class EventsIT {
             Path file =
                     Files.writeString(directory.resolve(way + ".csv"), "topic,at,lon,lat\n" + String.join("\n", rows));
             ReplayConfig config = ReplayConfig.of(List.of(file), Mapping.parse(MAPPING));
-            Replay.run(config, sink, PaceClock.SYSTEM, progress, new SimpleMeterRegistry());
+            Replay.run(config, sink, PaceClock.SYSTEM, progress);
         } catch (Exception e) {
             throw new CompletionException(e);
         }

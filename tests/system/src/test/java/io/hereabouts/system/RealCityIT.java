@@ -26,7 +26,6 @@ import io.hereabouts.world.importing.Feature;
 import io.hereabouts.world.importing.FeatureReader;
 import io.hereabouts.world.importing.WorldFile;
 import io.hereabouts.world.importing.manifest.WorldManifest;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -98,7 +97,7 @@ class RealCityIT {
                                 .code())
                         .isEqualTo(1);
 
-                ReplayReport report = replay(readings, stack, cluster.meters);
+                ReplayReport report = replay(readings, stack);
                 System.out.println("real city: " + report);
                 assertThat(report.acknowledged())
                         .isEqualTo(rows.values().stream()
@@ -124,7 +123,7 @@ class RealCityIT {
         }
     }
 
-    private static ReplayReport replay(Path readings, EmbeddedStack stack, MeterRegistry metrics) throws Exception {
+    private static ReplayReport replay(Path readings, EmbeddedStack stack) throws Exception {
         try (KafkaPublicationSink sink =
                 KafkaPublicationSink.open(stack.wiring().kafka(), stack.wiring().topics())) {
             Mapping mapping = Mapping.load(MAPPING);
@@ -133,8 +132,7 @@ class RealCityIT {
                             .withWindow(EventWindow.ALL.from("2024-03-" + FIRST_DAY, mapping)),
                     sink,
                     PaceClock.SYSTEM,
-                    ReplayProgress.SILENT,
-                    metrics);
+                    ReplayProgress.SILENT);
         }
     }
 

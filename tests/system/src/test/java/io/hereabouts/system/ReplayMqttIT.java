@@ -187,11 +187,7 @@ class ReplayMqttIT {
             ReplayFailedException e = catchThrowableOfType(
                     ReplayFailedException.class,
                     () -> Replay.run(
-                            ReplayConfig.of(List.of(file), mapping),
-                            sink,
-                            PaceClock.SYSTEM,
-                            ReplayProgress.SILENT,
-                            new SimpleMeterRegistry()));
+                            ReplayConfig.of(List.of(file), mapping), sink, PaceClock.SYSTEM, ReplayProgress.SILENT));
             assertThat(e)
                     .hasMessageContainingAll("did not accept a publication about detector/1", "maximum packet size");
         }
@@ -200,11 +196,7 @@ class ReplayMqttIT {
     private ReplayReport replay(StringBuilder csv, PublicationSink sink) throws Exception {
         Path file = Files.writeString(directory.resolve("rows.csv"), "id,topic,at\n" + csv);
         return Replay.run(
-                ReplayConfig.of(List.of(file), Mapping.parse(MAPPING)),
-                sink,
-                PaceClock.SYSTEM,
-                ReplayProgress.SILENT,
-                new SimpleMeterRegistry());
+                ReplayConfig.of(List.of(file), Mapping.parse(MAPPING)), sink, PaceClock.SYSTEM, ReplayProgress.SILENT);
     }
 
     private static MqttAddress edge(int port) {

@@ -24,7 +24,6 @@ import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -116,8 +115,7 @@ class KafkaReplayIT {
                         ReplayConfig.of(List.of(file), mapping),
                         new EntityCheckingSink(sink, kafka.connection(), kafka.topics, warning -> {}),
                         PaceClock.SYSTEM,
-                        ReplayProgress.SILENT,
-                        new SimpleMeterRegistry());
+                        ReplayProgress.SILENT);
             }
 
             assertThat(kafka.read())

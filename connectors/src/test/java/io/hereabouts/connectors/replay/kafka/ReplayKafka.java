@@ -11,7 +11,6 @@ import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +38,7 @@ final class ReplayKafka implements AutoCloseable {
         }
         try (KafkaPublicationSink sink =
                 KafkaPublicationSink.open(connection(), topics, inFlight, Duration.ofSeconds(30))) {
-            return Replay.run(config, sink, PaceClock.SYSTEM, ReplayProgress.SILENT, new SimpleMeterRegistry());
+            return Replay.run(config, sink, PaceClock.SYSTEM, ReplayProgress.SILENT);
         }
     }
 
