@@ -56,10 +56,10 @@
     <!-- The directory of the public data sets. A test that needs a missing data set is skipped. -->
     <hereabouts.data>${maven.multiModuleProjectDirectory}/../shared/data</hereabouts.data>
     <skipITs>false</skipITs>
-    <!-- To save time, only the profile "full" analyzes the tests, and runs the checks that Error Prone rates as
-         warnings. -->
-    <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
-    <errorprone.excluded.paths>.*/(target/generated-.*|src/test)/.*</errorprone.excluded.paths>
+    <!-- To save time, only the profile "full" analyzes the tests, and runs Error Prone's own checks. -->
+    <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
+    <errorprone.main>-Xplugin:ErrorProne ${errorprone.checks} -XepExcludedPaths:.*/target/generated-.*/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</errorprone.main>
+    <errorprone.tests>-proc:none</errorprone.tests>
     <!-- Jazzer instruments classes only while it fuzzes, because that would slow down the other tests in the JVM. -->
     <fuzzing>false</fuzzing>
     <!-- In the profile "full", JaCoCo sets this property to the option that loads its agent. -->
@@ -71,16 +71,19 @@
     <!-- The number of test JVMs per module. ./verify builds several modules at a time. A module overrides these
          numbers if other modules wait for it, or if its tests mostly wait. -->
     <test.forks>1</test.forks>
-    <it.forks>2</it.forks>
+    <it.forks>1</it.forks>
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <!-- Tests do not run long enough for the optimizing compiler, which would take half of their CPU time. -->
     <test.compiler.level>1</test.compiler.level>
     <!-- These options save CPU time in a short-lived JVM. Without the optimizing compiler, the default code cache is so
          small that methods are evicted and compiled again. Only Linux has transparent huge pages, so unrecognized
          options are ignored. MarkSweepDeadRatio=0 makes a full garbage collection free all unreachable objects, so that
-         tests can measure the heap. Netty finds leaks without taking a stack trace at each use of a buffer. -->
+         tests can measure the heap. Netty finds leaks without taking a stack trace at each use of a buffer. A larger
+         symbol table speeds up class loading. -->
     <test.jvm.tuning>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:MetaspaceSize=256m
       -XX:ReservedCodeCacheSize=192m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
+      -XX:+UnlockExperimentalVMOptions -XX:SymbolTableSize=524288
       -Dio.netty.leakDetection.targetRecords=0</test.jvm.tuning>
   </properties>
 
@@ -340,7 +343,6 @@
             <includes>
               <include>**/*IT.java</include>
             </includes>
-            <runOrder>alphabetical</runOrder>
             <excludedGroups>${it.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <hereabouts.data>${hereabouts.data}</hereabouts.data>
@@ -434,7 +436,6 @@
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepExcludedPaths:${errorprone.excluded.paths} -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -449,6 +450,20 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append"><arg>${errorprone.main}</arg></compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append"><arg>${errorprone.tests}</arg></compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
@@ -514,8 +529,8 @@
       <properties>
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>5400</it.timeout.seconds>
-        <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
-        <errorprone.excluded.paths>.*/target/generated-.*/.*</errorprone.excluded.paths>
+        <errorprone.checks>-XepDisableWarningsInGeneratedCode</errorprone.checks>
+        <errorprone.tests>${errorprone.main}</errorprone.tests>
         <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300 -Dhereabouts.sessions.seeds=6
           -Dhereabouts.history.outage-seconds=300 -Dhereabouts.test.scale=4</test.jvm.args>
       </properties>

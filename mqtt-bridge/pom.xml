@@ -15,7 +15,7 @@
     <!-- The rest of the build waits for this module. -->
     <test.forks>2</test.forks>
     <!-- The integration tests mostly wait for Kafka, so several of them can run at once. -->
-    <it.forks>4</it.forks>
+    <it.forks>3</it.forks>
   </properties>
 
   <dependencies>

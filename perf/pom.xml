@@ -11,13 +11,6 @@
   <name>Hereabouts: perf</name>
   <description>Benchmarks, the chaos test and the experiments of the papers</description>
 
-  <properties>
-    <!-- One chaos test or benchmark keeps two cores busy. Two at once take much longer than one after the other. -->
-    <it.forks>1</it.forks>
-    <!-- The measured processes inherit the garbage collector of the test's JVM, so the tests keep the default one. -->
-    <test.jvm.tuning>-XX:MarkSweepDeadRatio=0</test.jvm.tuning>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
@@ -81,6 +74,20 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- The measured processes inherit the garbage collector of this JVM, so it keeps the default one. -->
+          <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} -XX:MarkSweepDeadRatio=0
+            ${test.jvm.args}</argLine>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

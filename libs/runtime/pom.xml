@@ -14,6 +14,7 @@
 
   <properties>
     <test.forks>2</test.forks>
+    <it.forks>2</it.forks>
   </properties>
 
   <dependencies>

@@ -14,8 +14,9 @@
 
   <properties>
     <!-- This module is built last, and its tests often wait, so it needs several forks to keep two cores busy. -->
-    <test.forks>2</test.forks>
-    <it.forks>4</it.forks>
+    <it.forks>3</it.forks>
+    <!-- In this order, the tests that mostly wait run while the JVMs warm up, and no core is idle at the end. -->
+    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
   </properties>
 
   <dependencies>
@@ -161,8 +162,8 @@
       <!-- Writes the coverage of all modules by all tests to target/site/jacoco-aggregate. -->
       <id>full</id>
       <properties>
-        <!-- The tagged tests need more CPU time, and wait less. -->
-        <it.forks>3</it.forks>
+        <!-- DocumentationIT takes longest, so it must begin early. -->
+        <failsafe.runOrder>alphabetical</failsafe.runOrder>
       </properties>
       <dependencies>
         <dependency>
@@ -213,7 +214,6 @@
       <id>long</id>
       <properties>
         <test.compiler.level>4</test.compiler.level>
-        <it.forks>3</it.forks>
       </properties>
       <dependencies>
         <dependency>
