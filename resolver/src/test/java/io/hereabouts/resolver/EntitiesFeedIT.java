@@ -18,6 +18,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.fuzz.Trials;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.world.ChangeSet;
@@ -160,15 +161,16 @@ class EntitiesFeedIT {
                 assertThat(feed.awaitReady(Duration.ofSeconds(30))).isTrue();
                 assertThat(world.version()).isEqualTo(begin);
                 List<Long> written = new ArrayList<>();
+                int swaps = Trials.scaled(50);
                 Thread swapping = new Thread(() -> {
-                    for (int i = 0; i < 200; i++) {
+                    for (int i = 0; i < swaps; i++) {
                         written.add(writer.apply(i % 2 == 0 ? swapped(there, here) : swapped(here, there)));
                     }
                 });
                 swapping.start();
 
                 List<Long> seen = new ArrayList<>();
-                while (seen.size() < 200) {
+                while (seen.size() < swaps) {
                     long since = seen.isEmpty() ? begin : seen.get(seen.size() - 1);
                     for (WorldChange change : world.awaitChanges(since, Duration.ofSeconds(30))) {
                         seen.add(change.version());

@@ -2,6 +2,7 @@ package io.hereabouts.router;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import io.hereabouts.testkit.process.ParentProcess;
@@ -42,7 +43,7 @@ final class RouterMain {
      */
     public static void main(String[] args) throws Exception {
         TopicCatalogue topics = new TopicCatalogue(args[1], Integer.parseInt(args[2]), (short) 1, Duration.ofHours(1));
-        RouterConfig config = quick(KafkaConnection.to(args[0]), topics);
+        RouterConfig config = quick(new KafkaConnection(args[0], TestKafka.CLIENT_SETTINGS), topics);
         boolean loads = Boolean.parseBoolean(args[3]);
         if (!ParentProcess.awaitLine()) {
             return;

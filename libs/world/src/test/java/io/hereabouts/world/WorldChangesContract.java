@@ -7,6 +7,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.testkit.fuzz.Trials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,6 @@ import org.locationtech.jts.geom.GeometryFactory;
 public abstract class WorldChangesContract {
 
     private static final int ENTITIES = 40;
-    private static final int DESCRIPTORS = 60;
     private static final int CHANGES = 40;
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final Duration SHORT = Duration.ofMillis(50);
@@ -33,17 +33,17 @@ public abstract class WorldChangesContract {
 
     @Test
     void shouldMeanTheSameUntilTheFootprintIsTouched() throws Exception {
-        compare(1);
+        compare(1, Trials.scaled(10));
     }
 
     @Test
     void shouldMeanTheSameUntilTheFootprintIsTouchedForNewSeed() throws Exception {
         long seed = new Random().nextLong();
         System.out.println(getClass().getSimpleName() + " random seed " + seed);
-        compare(seed);
+        compare(seed, 60);
     }
 
-    private void compare(long seed) throws Exception {
+    private void compare(long seed, int descriptorCount) throws Exception {
         RandomWorlds random = new RandomWorlds(seed);
         Random dice = new Random(seed);
         int spared = 0;
@@ -56,7 +56,7 @@ public abstract class WorldChangesContract {
             world.apply(first.build());
             List<NeighborhoodDescriptor> descriptors = new ArrayList<>();
             List<Resolution> before = new ArrayList<>();
-            for (int i = 0; i < DESCRIPTORS; i++) {
+            for (int i = 0; i < descriptorCount; i++) {
                 descriptors.add(random.descriptor(ENTITIES));
                 before.add(world.resolve(descriptors.get(i), UnknownReferences.LEAVE_OUT));
             }
@@ -73,7 +73,7 @@ public abstract class WorldChangesContract {
                             default -> ChangeSet.upsert(List.of(random.entity(dice.nextInt(ENTITIES))));
                         });
                 List<WorldChange> changes = changes(world, since);
-                for (int i = 0; i < DESCRIPTORS; i++) {
+                for (int i = 0; i < descriptorCount; i++) {
                     Resolution old = before.get(i);
                     Resolution now = world.resolve(descriptors.get(i), UnknownReferences.LEAVE_OUT);
                     boolean same =
@@ -91,10 +91,10 @@ public abstract class WorldChangesContract {
                 }
             }
         }
-        assertThat(different).as("changes that made a difference").isGreaterThan(DESCRIPTORS);
+        assertThat(different).as("changes that made a difference").isGreaterThan(descriptorCount);
         assertThat(spared)
-                .as("resolutions that a change did not touch, of %d", DESCRIPTORS * CHANGES)
-                .isGreaterThan(DESCRIPTORS * CHANGES / 10);
+                .as("resolutions that a change did not touch, of %d", descriptorCount * CHANGES)
+                .isGreaterThan(descriptorCount * CHANGES / 10);
     }
 
     @Test

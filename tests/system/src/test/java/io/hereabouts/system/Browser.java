@@ -48,7 +48,8 @@ public final class Browser implements AutoCloseable {
 
     public Browser(String... chromiumArguments) {
         ChromeOptions options = new ChromeOptions()
-                .setBinary(onPath("chromium", "chromium-browser", "google-chrome"))
+                // The headless shell needs much less CPU time than the whole browser.
+                .setBinary(onPath("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"))
                 .addArguments(
                         "--headless",
                         "--disable-gpu",

@@ -178,6 +178,7 @@ class Cluster implements AutoCloseable {
                 "mqtt.port", "0",
                 "http.port", "0",
                 "console.port", "0"));
+        TestKafka.CLIENT_SETTINGS.forEach((key, value) -> settings.put("kafka.settings." + key, value));
         settings.putAll(ParentProcess.parseSettings(List.of(more)));
         return settings;
     }

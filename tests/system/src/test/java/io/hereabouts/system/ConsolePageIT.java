@@ -106,6 +106,7 @@ class ConsolePageIT {
                         "data=" + directory,
                         "kafka.bootstrap-servers=" + kafka.bootstrapServers(),
                         "topics.prefix=" + kafka.prefix(),
+                        "topics.partitions=2",
                         "security.file=" + security,
                         "mqtt.port=0",
                         "http.port=0",

@@ -2,6 +2,7 @@ package io.hereabouts.model.geofence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.Seeds;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.GeometryRules;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -17,6 +18,7 @@ import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
@@ -94,7 +96,7 @@ class GeofenceOracleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource(Seeds.FIXED)
     void shouldFindTheAreasThatCoverALocation(long seed) {
         random = new Random(seed);
         FenceIndex<Area> index = new FenceIndex<>();
@@ -127,7 +129,7 @@ class GeofenceOracleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource(Seeds.FIXED)
     void shouldFindTheLocationsInAnArea(long seed) {
         random = new Random(seed);
         LocationIndex<Integer> index = new LocationIndex<>();
@@ -155,9 +157,11 @@ class GeofenceOracleTest {
         assertThat(index.candidates(new Circle(new Location(0, 0), 3e7), 10)).isEmpty();
     }
 
-    @Test
-    void shouldRouteEveryLocationOfAnAreaToItsRegion() {
-        for (int i = 0; i < 20_000; i++) {
+    @ParameterizedTest
+    @MethodSource(Seeds.FIXED)
+    void shouldRouteEveryLocationOfAnAreaToItsRegion(long seed) {
+        random = new Random(seed);
+        for (int i = 0; i < 5_000; i++) {
             Area area = area();
             Location location = near(area);
             NeighborhoodId region = Region.of(area).id();

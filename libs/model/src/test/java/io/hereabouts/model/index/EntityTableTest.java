@@ -2,6 +2,7 @@ package io.hereabouts.model.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,14 +23,8 @@ class EntityTableTest {
     private static final int ENTITIES = 12_000;
     private static final int WRITES = 100;
 
-    static LongStream seeds() {
-        long fresh = new Random().nextLong();
-        System.out.println("EntityTableTest: random seed " + fresh);
-        return LongStream.of(1, fresh);
-    }
-
     @ParameterizedTest
-    @MethodSource("seeds")
+    @MethodSource(Seeds.FIXED_AND_RANDOM)
     void shouldHoldWhatAMapHoldsWhateverComesAndGoes(long seed) {
         Random random = new Random(seed);
         EntityTable table = new EntityTable();
@@ -70,7 +64,7 @@ class EntityTableTest {
     }
 
     @ParameterizedTest
-    @MethodSource("seeds")
+    @MethodSource(Seeds.FIXED_AND_RANDOM)
     void shouldHoldAfterAFillWhatItHoldsPairByPairInLessMemory(long seed) {
         Random random = new Random(seed);
         EntityTable filled = new EntityTable();
@@ -114,7 +108,7 @@ class EntityTableTest {
     }
 
     @ParameterizedTest
-    @MethodSource("seeds")
+    @MethodSource(Seeds.FIXED)
     void shouldHoldAnEntityThatIsInMoreNeighborhoodsThanAPageHas(long seed) {
         Random random = new Random(seed);
         EntityTable table = new EntityTable();

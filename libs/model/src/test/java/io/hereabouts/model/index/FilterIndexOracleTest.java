@@ -2,6 +2,7 @@ package io.hereabouts.model.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.Seeds;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.interest.Interest;
@@ -20,7 +21,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,14 +29,8 @@ class FilterIndexOracleTest {
     private static final List<String> SHARES = List.of("s", "t");
     private static final List<String> LEVELS = List.of("a", "b", "cc", "", "Straße", "$x");
 
-    static LongStream seeds() {
-        long fresh = new Random().nextLong();
-        System.out.println("FilterIndexOracleTest: random seed " + fresh);
-        return LongStream.of(1, 2, 3, 20_261_129, fresh);
-    }
-
     @ParameterizedTest
-    @MethodSource("seeds")
+    @MethodSource(Seeds.FIXED_AND_RANDOM)
     void shouldAnswerAsBruteForceDoesAfterEachWrite(long seed) {
         City city = new City(new Random(seed));
         BruteForce expected = new BruteForce();
@@ -51,7 +45,7 @@ class FilterIndexOracleTest {
     }
 
     @ParameterizedTest
-    @MethodSource("seeds")
+    @MethodSource(Seeds.FIXED_AND_RANDOM)
     void shouldNotDependOnOrderOrDuplicates(long seed) {
         Random random = new Random(seed);
         City city = new City(random);

@@ -2,13 +2,14 @@ package io.hereabouts.model.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.Seeds;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class NeighborhoodTableTest {
 
@@ -23,7 +24,7 @@ class NeighborhoodTableTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @MethodSource(Seeds.FIXED)
     void shouldHoldWhatAMapHolds(long seed) {
         Random random = new Random(seed);
         NeighborhoodTable table = new NeighborhoodTable(new Routes());

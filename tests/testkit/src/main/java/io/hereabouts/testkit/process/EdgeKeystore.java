@@ -29,7 +29,12 @@ public record EdgeKeystore(Path keystore, Path passwordFile, Path certificate, P
                 Files.writeString(directory.resolve("password"), PASSWORD),
                 directory.resolve("edge.pem"),
                 directory.resolve("edge.key"));
+        // By default, each reading or writing of a key store hashes the password 30,000 times.
         key.keytool(
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+                "-J-Dkeystore.pkcs12.macIterationCount=1",
                 "-genkeypair",
                 "-keyalg",
                 "EC",
@@ -39,16 +44,18 @@ public record EdgeKeystore(Path keystore, Path passwordFile, Path certificate, P
                 "san=dns:localhost,ip:127.0.0.1",
                 "-storetype",
                 "PKCS12");
-        key.keytool("-exportcert", "-rfc", "-file", key.certificate.toString());
         KeyStore store = KeyStore.getInstance(key.keystore.toFile(), PASSWORD.toCharArray());
-        Files.writeString(
+        writePem(key.certificate, "CERTIFICATE", store.getCertificate("edge").getEncoded());
+        writePem(
                 key.key,
-                "-----BEGIN PRIVATE KEY-----\n"
-                        + Base64.getMimeEncoder()
-                                .encodeToString(store.getKey("edge", PASSWORD.toCharArray())
-                                        .getEncoded())
-                        + "\n-----END PRIVATE KEY-----\n");
+                "PRIVATE KEY",
+                store.getKey("edge", PASSWORD.toCharArray()).getEncoded());
         return key;
+    }
+
+    private static void writePem(Path file, String label, byte[] content) throws IOException {
+        String base64 = Base64.getMimeEncoder().encodeToString(content);
+        Files.writeString(file, "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n");
     }
 
     /** Returns the settings that make an edge use this keystore for TLS. */

@@ -58,7 +58,9 @@ public final class Jvm {
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
                 "-XX:+IgnoreUnrecognizedVMOptions",
-                "-XX:+UseTransparentHugePages"));
+                "-XX:+UseTransparentHugePages",
+                "-XX:+UnlockExperimentalVMOptions",
+                "-XX:SymbolTableSize=524288"));
     }
 
     public Jvm options(Collection<String> more) {
