@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 final class ChangeHistory {
 
     /**
-     * The number of versions that are kept after one reader has read them, because another reader may still need them.
+     * The number of versions that are kept. A reader that is further behind is told that any entity may have changed.
      * The number is small because even a small change takes about a kilobyte, and each {@link #await} scans all
      * changes.
      */
-    static final int READ_VERSIONS = 1_000;
+    static final int MAX_VERSIONS = 1_000;
 
     private final int maxTouched;
     private final Deque<WorldChange> changes = new ArrayDeque<>();
@@ -49,16 +49,12 @@ final class ChangeHistory {
         newest = change.version();
         changes.addLast(change);
         touched += 1 + change.size();
-        while (touched > maxTouched) {
-            removeOldest();
+        while (touched > maxTouched || changes.size() > MAX_VERSIONS) {
+            WorldChange oldest = changes.removeFirst();
+            touched -= 1 + oldest.size();
+            known = oldest.version();
         }
         notifyAll();
-    }
-
-    private void removeOldest() {
-        WorldChange oldest = changes.removeFirst();
-        touched -= 1 + oldest.size();
-        known = oldest.version();
     }
 
     /**
@@ -76,9 +72,6 @@ final class ChangeHistory {
         }
         if (since < known || since > newest) {
             return List.of(WorldChange.everything(newest));
-        }
-        while (changes.size() > READ_VERSIONS && changes.getFirst().version() <= since) {
-            removeOldest();
         }
         return changes.stream().filter(change -> change.version() > since).toList();
     }

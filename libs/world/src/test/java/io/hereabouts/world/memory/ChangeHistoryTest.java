@@ -1,6 +1,6 @@
 package io.hereabouts.world.memory;
 
-import static io.hereabouts.world.memory.ChangeHistory.READ_VERSIONS;
+import static io.hereabouts.world.memory.ChangeHistory.MAX_VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.world.WorldChange;
@@ -10,21 +10,19 @@ import org.junit.jupiter.api.Test;
 
 class ChangeHistoryTest {
 
-    private static final int NEWEST = 3 * READ_VERSIONS;
+    private static final int NEWEST = 3 * MAX_VERSIONS;
 
     @Test
-    void shouldKeepAllThatIsUnreadButFewVersionsThatHaveBeenRead() throws Exception {
+    void shouldKeepOnlyTheNewestVersionsEvenIfNobodyReads() throws Exception {
         ChangeHistory history = new ChangeHistory(2 * NEWEST);
         for (int version = 1; version <= NEWEST; version++) {
             history.add(WorldChange.of(version, List.of()));
         }
 
-        assertThat(history.await(0, Duration.ZERO)).hasSize(NEWEST);
-        assertThat(history.await(NEWEST - 1, Duration.ZERO)).hasSize(1);
-
-        assertThat(history.await(NEWEST - READ_VERSIONS, Duration.ZERO)).hasSize(READ_VERSIONS);
-        assertThat(history.await(NEWEST - READ_VERSIONS - 1, Duration.ZERO))
+        assertThat(history.await(NEWEST - MAX_VERSIONS - 1, Duration.ZERO))
                 .singleElement()
                 .matches(WorldChange::isEverything);
+        assertThat(history.await(NEWEST - MAX_VERSIONS, Duration.ZERO)).hasSize(MAX_VERSIONS);
+        assertThat(history.await(NEWEST - 1, Duration.ZERO)).hasSize(1);
     }
 }
