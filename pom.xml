@@ -59,6 +59,7 @@
     <!-- To save time, only the profile "full" analyzes the tests, and runs Error Prone's own checks. -->
     <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
     <errorprone.main>-Xplugin:ErrorProne ${errorprone.checks} -XepExcludedPaths:.*/target/generated-.*/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</errorprone.main>
+    <!-- This option only fills the place of the plugin, because javac refuses an empty argument. -->
     <errorprone.tests>-proc:none</errorprone.tests>
     <!-- Jazzer instruments classes only while it fuzzes, because that would slow down the other tests in the JVM. -->
     <fuzzing>false</fuzzing>

@@ -214,6 +214,7 @@
       <id>long</id>
       <properties>
         <test.compiler.level>4</test.compiler.level>
+        <failsafe.runOrder>alphabetical</failsafe.runOrder>
       </properties>
       <dependencies>
         <dependency>

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.testkit.fuzz.Trials;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.ChildProcess;
 import java.time.Duration;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 class RouterKillIT {
 
-    private static final int KILLS = Integer.getInteger("hereabouts.router.kills", Trials.scaled(3));
+    private static final int KILLS = Integer.getInteger("hereabouts.router.kills", 6);
     private static final int CONTROL_KILLS = 3;
     private static final int CONTROL_ATTEMPTS = 5;
     private static final int CHECK_EVERY = 10;

@@ -24,6 +24,7 @@ import org.locationtech.jts.geom.GeometryFactory;
 public abstract class WorldChangesContract {
 
     private static final int ENTITIES = 40;
+    private static final int DESCRIPTORS = 60;
     private static final int CHANGES = 40;
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final Duration SHORT = Duration.ofMillis(50);
@@ -33,14 +34,15 @@ public abstract class WorldChangesContract {
 
     @Test
     void shouldMeanTheSameUntilTheFootprintIsTouched() throws Exception {
-        compare(1, Trials.scaled(10));
+        compare(1, Trials.scaled(DESCRIPTORS / 4));
     }
 
     @Test
     void shouldMeanTheSameUntilTheFootprintIsTouchedForNewSeed() throws Exception {
         long seed = new Random().nextLong();
         System.out.println(getClass().getSimpleName() + " random seed " + seed);
-        compare(seed, 60);
+        // With fewer descriptors, an unlucky seed could cause too few differences.
+        compare(seed, DESCRIPTORS);
     }
 
     private void compare(long seed, int descriptorCount) throws Exception {

@@ -166,7 +166,9 @@ class Cluster implements AutoCloseable {
      * @param more further settings, each as {@code key=value}
      */
     final StackSettings settings(String... more) throws InvalidSettingsException {
-        return Settings.load(Optional.empty(), settingsByKey(more), Map.of());
+        Map<String, String> settings = settingsByKey(more);
+        TestKafka.CLIENT_SETTINGS.forEach((key, value) -> settings.put("kafka.settings." + key, value));
+        return Settings.load(Optional.empty(), settings, Map.of());
     }
 
     final Map<String, String> settingsByKey(String... more) {
@@ -178,7 +180,6 @@ class Cluster implements AutoCloseable {
                 "mqtt.port", "0",
                 "http.port", "0",
                 "console.port", "0"));
-        TestKafka.CLIENT_SETTINGS.forEach((key, value) -> settings.put("kafka.settings." + key, value));
         settings.putAll(ParentProcess.parseSettings(List.of(more)));
         return settings;
     }

@@ -24,7 +24,7 @@ class NeighborhoodTableTest {
     }
 
     @ParameterizedTest
-    @MethodSource(Seeds.FIXED)
+    @MethodSource(Seeds.FIXED_AND_RANDOM)
     void shouldHoldWhatAMapHolds(long seed) {
         Random random = new Random(seed);
         NeighborhoodTable table = new NeighborhoodTable(new Routes());

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -29,21 +28,30 @@ public record EdgeKeystore(Path keystore, Path passwordFile, Path certificate, P
                 Files.writeString(directory.resolve("password"), PASSWORD),
                 directory.resolve("edge.pem"),
                 directory.resolve("edge.key"));
-        // By default, each reading or writing of a key store hashes the password 30,000 times.
-        key.keytool(
-                "-J-XX:TieredStopAtLevel=1",
-                "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
-                "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
-                "-J-Dkeystore.pkcs12.macIterationCount=1",
-                "-genkeypair",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=localhost",
-                "-ext",
-                "san=dns:localhost,ip:127.0.0.1",
-                "-storetype",
-                "PKCS12");
+        Command.run(List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                .toString(),
+                        "-J-XX:TieredStopAtLevel=1",
+                        // By default, each reading or writing of a key store hashes the password 30,000 times.
+                        "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                        "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+                        "-J-Dkeystore.pkcs12.macIterationCount=1",
+                        "-genkeypair",
+                        "-keyalg",
+                        "EC",
+                        "-dname",
+                        "CN=localhost",
+                        "-ext",
+                        "san=dns:localhost,ip:127.0.0.1",
+                        "-storetype",
+                        "PKCS12",
+                        "-alias",
+                        "edge",
+                        "-keystore",
+                        key.keystore.toString(),
+                        "-storepass:file",
+                        key.passwordFile.toString()))
+                .requireSuccess();
         KeyStore store = KeyStore.getInstance(key.keystore.toFile(), PASSWORD.toCharArray());
         writePem(key.certificate, "CERTIFICATE", store.getCertificate("edge").getEncoded());
         writePem(
@@ -63,14 +71,5 @@ public record EdgeKeystore(Path keystore, Path passwordFile, Path certificate, P
         return Map.of(
                 "mqtt.tls.keystore", keystore.toString(),
                 "mqtt.tls.keystore-password-file", passwordFile.toString());
-    }
-
-    private void keytool(String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-        command.addAll(List.of(arguments));
-        command.addAll(List.of(
-                "-alias", "edge", "-keystore", keystore.toString(), "-storepass:file", passwordFile.toString()));
-        Command.run(command).requireSuccess();
     }
 }
