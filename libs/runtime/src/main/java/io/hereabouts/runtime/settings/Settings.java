@@ -41,6 +41,7 @@ public final class Settings {
             "SRCFG00039: The config property hereabouts\\.(\\S+) with the config value \"(.*?)\" threw an Exception"
                     + " whilst being converted (?:\\S+Exception: )*(?:SRCFG\\d+: )?(.*)",
             Pattern.DOTALL);
+    private static final Pattern EMPTY = Pattern.compile("SRCFG00040: The config property hereabouts\\.(\\S+) ");
     private static final Pattern UNKNOWN = Pattern.compile("SRCFG00050: hereabouts\\.(\\S+) in ");
 
     private Settings() {}
@@ -102,6 +103,10 @@ public final class Settings {
         Matcher notConverted = NOT_CONVERTED.matcher(message);
         if (notConverted.find()) {
             return notConverted.group(1) + " is '" + notConverted.group(2) + "': " + notConverted.group(3);
+        }
+        Matcher empty = EMPTY.matcher(message);
+        if (empty.find()) {
+            return empty.group(1) + " is empty; give it a value, or leave it out to use the default";
         }
         Matcher unknown = UNKNOWN.matcher(message);
         if (unknown.find()) {

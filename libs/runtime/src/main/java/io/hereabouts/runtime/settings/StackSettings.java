@@ -2,6 +2,7 @@ package io.hereabouts.runtime.settings;
 
 import io.hereabouts.model.entity.Category;
 import io.smallrye.config.ConfigMapping;
+import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,7 +79,7 @@ public interface StackSettings {
         Optional<Path> settingsFile();
 
         /** Additional settings that are passed to every Kafka client, such as {@code security.protocol}. */
-        Map<String, String> settings();
+        Map<String, @WithConverter(VerbatimConverter.class) String> settings();
     }
 
     interface Topics {

@@ -151,6 +151,24 @@ class SettingsTest {
     }
 
     @Test
+    void shouldPassAnEmptyValueToKafka() throws Exception {
+        StackSettings settings = Settings.load(
+                Optional.empty(),
+                Map.of("kafka.settings.ssl.endpoint.identification.algorithm", ""),
+                Map.of("HEREABOUTS_KAFKA_SETTINGS_METRIC_REPORTERS", ""));
+
+        assertThat(settings.kafka().settings())
+                .isEqualTo(Map.of("ssl.endpoint.identification.algorithm", "", "metric.reporters", ""));
+    }
+
+    @Test
+    void shouldNameAnotherSettingWhoseValueIsEmpty() {
+        assertThatThrownBy(() -> Settings.load(Optional.empty(), Map.of("mqtt.host", ""), Map.of()))
+                .isInstanceOf(InvalidSettingsException.class)
+                .hasMessageContaining("mqtt.host is empty");
+    }
+
+    @Test
     void shouldTakeASecretFromOnePlaceOnly() throws Exception {
         Path kafka = Files.writeString(directory.resolve("kafka.properties"), "client.rack=r2\n");
         StackSettings twice = Settings.load(
