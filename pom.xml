@@ -73,7 +73,6 @@
          numbers if other modules wait for it, or if its tests mostly wait. -->
     <test.forks>1</test.forks>
     <it.forks>1</it.forks>
-    <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <!-- Tests do not run long enough for the optimizing compiler, which would take half of their CPU time. -->
     <test.compiler.level>1</test.compiler.level>
     <!-- These options save CPU time in a short-lived JVM. Without the optimizing compiler, the default code cache is so
@@ -344,6 +343,7 @@
             <includes>
               <include>**/*IT.java</include>
             </includes>
+            <runOrder>alphabetical</runOrder>
             <excludedGroups>${it.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <hereabouts.data>${hereabouts.data}</hereabouts.data>

@@ -14,9 +14,7 @@
 
   <properties>
     <!-- This module is built last, and its tests often wait, so it needs several forks to keep two cores busy. -->
-    <it.forks>3</it.forks>
-    <!-- In this order, the tests that mostly wait run while the JVMs warm up, and no core is idle at the end. -->
-    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
+    <it.forks>4</it.forks>
   </properties>
 
   <dependencies>
@@ -162,8 +160,8 @@
       <!-- Writes the coverage of all modules by all tests to target/site/jacoco-aggregate. -->
       <id>full</id>
       <properties>
-        <!-- DocumentationIT takes longest, so it must begin early. -->
-        <failsafe.runOrder>alphabetical</failsafe.runOrder>
+        <!-- The tagged tests need more CPU time, and wait less. -->
+        <it.forks>3</it.forks>
       </properties>
       <dependencies>
         <dependency>
@@ -214,7 +212,7 @@
       <id>long</id>
       <properties>
         <test.compiler.level>4</test.compiler.level>
-        <failsafe.runOrder>alphabetical</failsafe.runOrder>
+        <it.forks>3</it.forks>
       </properties>
       <dependencies>
         <dependency>
