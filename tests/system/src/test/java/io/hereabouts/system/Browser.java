@@ -52,6 +52,8 @@ public final class Browser implements AutoCloseable {
                 .setBinary(onPath("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"))
                 .addArguments(
                         "--headless",
+                        // The browser exits when this pipe closes. The driver itself kills only Debian's start script.
+                        "--remote-debugging-pipe",
                         "--disable-gpu",
                         "--disable-quic",
                         "--disable-component-update",
