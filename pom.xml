@@ -56,8 +56,9 @@
     <!-- The directory of the public data sets. A test that needs a missing data set is skipped. -->
     <hereabouts.data>${maven.multiModuleProjectDirectory}/../shared/data</hereabouts.data>
     <skipITs>false</skipITs>
-    <!-- To save time, only the profile "full" analyzes the tests, and runs Error Prone's own checks. -->
-    <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
+    <!-- To save time, only the profile "full" analyzes the tests, and runs the checks that Error Prone rates as
+         warnings. -->
+    <errorprone.checks>-XepDisableAllWarnings</errorprone.checks>
     <errorprone.main>-Xplugin:ErrorProne ${errorprone.checks} -XepExcludedPaths:.*/target/generated-.*/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</errorprone.main>
     <!-- This option only fills the place of the plugin, because javac refuses an empty argument. -->
     <errorprone.tests>-proc:none</errorprone.tests>
