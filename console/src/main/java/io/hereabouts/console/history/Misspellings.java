@@ -41,8 +41,8 @@ final class Misspellings {
                     && state.isAbsent(id)
                     && world.entity(id).isEmpty();
             return isUnknown
-                    ? Optional.of(
-                            parameter + ": '" + id + "' has no state and is not in the world model; check its spelling")
+                    ? Optional.of(parameter + ": '" + id
+                            + "' has no state and is not in the world model; it may be misspelled or erased")
                     : Optional.empty();
         } catch (WorldUnavailableException e) {
             return Optional.empty();
