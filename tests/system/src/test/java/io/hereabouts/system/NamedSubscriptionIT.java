@@ -4,6 +4,7 @@ import static io.hereabouts.system.FieldStack.QOS_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
@@ -161,7 +162,14 @@ class NamedSubscriptionIT {
                 stack.subscriber(field.port(), "$hereabouts/#"));
         await().atMost(FieldStack.TIMEOUT)
                 .until(() -> !stack.kafka.east.subscriptions("$field/events").isEmpty());
-        MqttTestClient everythingElse = stack.subscriber(port, "#");
+        MqttTestClient everythingElse = stack.client(port, "everything-else");
+        // Other tests leave retained messages.
+        everythingElse
+                .blocking()
+                .subscribeWith()
+                .topicFilter("#")
+                .retainHandling(Mqtt5RetainHandling.DO_NOT_SEND)
+                .send();
         var named = mosquitto("named", IN + "paris/" + all, 1);
         String topic = TrackerTopics.EVENTS + "open/enter/site/12";
         String payload = "{\"event\":\"enter\"}";
