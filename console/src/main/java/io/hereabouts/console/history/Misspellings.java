@@ -42,7 +42,7 @@ final class Misspellings {
                     && world.entity(id).isEmpty();
             return isUnknown
                     ? Optional.of(parameter + ": '" + id
-                            + "' has no state and is not in the world model; it may be misspelled or erased")
+                            + "' has no state and is not in the world model; unless it was erased, check its spelling")
                     : Optional.empty();
         } catch (WorldUnavailableException e) {
             return Optional.empty();

@@ -35,7 +35,7 @@ record RecordingStatus(
         }
         if (!notRecorded.isEmpty()) {
             TimeRange first = notRecorded.get(0);
-            warnings.add("the time from " + first.from() + " to " + first.to()
+            warnings.add("the history from " + first.from() + " to " + first.to()
                     + " was not recorded, has expired or was erased"
                     + (notRecorded.size() == 1 ? "" : "; the range has " + notRecorded.size() + " such gaps"));
         }

@@ -20,7 +20,7 @@ import { clock, now, shortClock } from './time.js';
  */
 
 const MAX_LAG_SECONDS = 15;
-const NEVER = 'This time range was not recorded, has expired or was erased.';
+const NEVER = 'The history of this time range was not recorded, has expired or was erased.';
 
 /** @param {Recording} recording */
 export const isBehind = ({ lagSeconds }) => lagSeconds == null || lagSeconds > MAX_LAG_SECONDS;

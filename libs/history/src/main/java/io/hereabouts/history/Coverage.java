@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param until everything that Kafka stored before this time is recorded; null if no rule applies, or if the recorder
  *     has not begun yet
  * @param rules the names of the current history rules that apply
- * @param notRecorded the parts of the range that no rule covers, that have expired, or that Kafka deleted too early
+ * @param notRecorded the parts of the range that no rule covers, that have expired, or that Kafka deleted too early;
+ *     the time of a replay is among them once all of its rows are erased
  */
 public record Coverage(@Nullable Instant until, List<String> rules, List<TimeRange> notRecorded) {
 
