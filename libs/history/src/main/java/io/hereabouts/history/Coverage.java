@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     has not begun yet
  * @param rules the names of the current history rules that apply
  * @param notRecorded the parts of the range that no rule covers, that have expired, or that Kafka deleted too early;
- *     the time of a replay is among them once all of its rows are erased
+ *     a period that has replayed messages in the history counts as recorded
  */
 public record Coverage(@Nullable Instant until, List<String> rules, List<TimeRange> notRecorded) {
 

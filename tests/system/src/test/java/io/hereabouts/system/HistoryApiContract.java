@@ -191,7 +191,8 @@ abstract class HistoryApiContract {
                         .headers()
                         .allValues("History-Warning")
                         .toString())
-                .contains("from 2024-03-04T00:00:00Z to 2024-03-05T00:00:00Z was not recorded", "entity: 'truk'");
+                .contains("from 2024-03-04T00:00:00Z to 2024-03-05T00:00:00Z was not recorded", "entity: 'truk'")
+                .contains("or was erased", "unless it was erased");
     }
 
     @ParameterizedTest
