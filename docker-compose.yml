@@ -22,11 +22,23 @@ x-hereabouts: &hereabouts
   image: hereabouts
   pull_policy: never
 
+# The direct dependency on Kafka makes docker-compose 1.29 stop Kafka last, so that the other services can still commit.
+x-kafka-ready: &kafka-ready
+  kafka:
+    condition: service_healthy
+  topics:
+    condition: service_completed_successfully
+
 services:
   kafka:
-    image: apache/kafka:4.3.1
+    build:
+      context: .
+      dockerfile: deploy/docker/Dockerfile
+      target: kafka
     stop_grace_period: 30s
     environment:
+      # Without this patch, a restart of Kafka can leave a hanging transaction; see docs/guides/production.md.
+      KAFKA_OPTS: -javaagent:/opt/patch/KAFKA-20734.jar
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9093
@@ -95,8 +107,7 @@ services:
     environment: *world
     stop_grace_period: 30s
     depends_on:
-      topics:
-        condition: service_completed_successfully
+      <<: *kafka-ready
       postgis:
         condition: service_healthy
     restart: unless-stopped
@@ -110,8 +121,7 @@ services:
       HEREABOUTS_JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:--Xmx1g}
     stop_grace_period: 60s
     depends_on:
-      topics:
-        condition: service_completed_successfully
+      <<: *kafka-ready
     restart: unless-stopped
 
   # You can run several trackers, for example with --scale tracker=2. A new container restores its state from Kafka.
@@ -125,8 +135,7 @@ services:
       - "${WEBHOOK_SECRETS:-./deploy/docker/secrets}:/run/secrets:ro"
     stop_grace_period: 60s
     depends_on:
-      topics:
-        condition: service_completed_successfully
+      <<: *kafka-ready
       postgis:
         condition: service_healthy
     restart: unless-stopped
@@ -150,8 +159,7 @@ services:
       # The volume holds only the edge ids; see deploy/docker/with-edge-id.
       - edge-data:/var/lib/hereabouts-edges
     depends_on:
-      topics:
-        condition: service_completed_successfully
+      <<: *kafka-ready
     restart: unless-stopped
 
   # MQTT clients reach the edges only through this load balancer, which finds the edges by DNS.
@@ -185,8 +193,7 @@ services:
     ports:
       - "127.0.0.1:${CONSOLE_PORT:-8080}:8080"
     depends_on:
-      topics:
-        condition: service_completed_successfully
+      <<: *kafka-ready
       postgis:
         condition: service_healthy
     restart: unless-stopped

@@ -185,6 +185,8 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-raft</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-test-common-runtime</artifactId><version>${kafka.version}</version></dependency>
+      <!-- Only TransactionMarkerPatch uses Javassist. -->
+      <dependency><groupId>org.javassist</groupId><artifactId>javassist</artifactId><version>3.33.0-GA</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.16.0</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>10.1.3</version></dependency>
 
@@ -599,8 +601,10 @@
                       <licenseMerge>EPL-2.0 | EPL 2.0 | Eclipse Public License - v 2.0 | Eclipse Public License, Version 2.0</licenseMerge>
                       <licenseMerge>GPL-2.0-only | GNU General Public License, version 2</licenseMerge>
                       <licenseMerge>GPL-2.0-only WITH Classpath-exception-2.0 | GPL2 w/ CPE</licenseMerge>
+                      <licenseMerge>LGPL-2.1-only | LGPL 2.1</licenseMerge>
                       <licenseMerge>LGPL-3.0-only | GNU General Lesser Public License (LGPL) version 3.0</licenseMerge>
                       <licenseMerge>MIT | The MIT License | SPDX-License-Identifier: MIT | Bouncy Castle Licence</licenseMerge>
+                      <licenseMerge>MPL-1.1 | MPL 1.1</licenseMerge>
                     </licenseMerges>
                   </configuration>
                 </execution>
@@ -642,7 +646,7 @@
                     </artifactItems>
                     <outputDirectory>${project.build.directory}</outputDirectory>
                     <overWriteReleases>true</overWriteReleases>
-                    <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC0-1.0.txt,*/EPL-2.0.txt,*/GPL-2.0-only.txt,*/LGPL-2.1-only.txt,*/LGPL-3.0-only.txt,*/MIT.txt,*/MIT-0.txt</includes>
+                    <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC0-1.0.txt,*/EPL-2.0.txt,*/GPL-2.0-only.txt,*/LGPL-2.1-only.txt,*/LGPL-3.0-only.txt,*/MIT.txt,*/MIT-0.txt,*/MPL-1.1.txt</includes>
                   </configuration>
                 </execution>
               </executions>

@@ -10,6 +10,7 @@ x-login: &login >-
 
 x-broker-settings: &broker-settings
   CLUSTER_ID: aGVyZWFib3V0cy1rYWZrYQ
+  KAFKA_OPTS: -javaagent:/opt/patch/KAFKA-20734.jar
   KAFKA_PROCESS_ROLES: broker,controller
   KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka:9093,2@kafka-2:9093,3@kafka-3:9093
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
@@ -39,7 +40,10 @@ x-broker-settings: &broker-settings
   KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG: *login
 
 x-broker: &broker
-  image: apache/kafka:4.3.1
+  build:
+    context: .
+    dockerfile: deploy/docker/Dockerfile
+    target: kafka
   stop_grace_period: 30s
   healthcheck:
     test: ["CMD", "bash", "-c", "</dev/tcp/127.0.0.1/9092"]
@@ -122,7 +126,7 @@ services:
       - kafka-keys:/etc/kafka/secrets:ro
       - kafka-client:/etc/kafka-client:ro
 
-  topics:
+  topics: &server
     <<: *client
     depends_on:
       kafka-2:
@@ -130,11 +134,11 @@ services:
       kafka-3:
         condition: service_healthy
 
-  resolver: *client
-  router: *client
-  tracker: *client
-  edge: *client
-  console: *client
+  resolver: *server
+  router: *server
+  tracker: *server
+  edge: *server
+  console: *server
   cli: *client
 
 volumes:

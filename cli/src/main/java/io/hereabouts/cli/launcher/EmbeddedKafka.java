@@ -22,6 +22,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.MetadataVersion;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A Kafka broker that runs in this process and is its own controller (KRaft). It listens on a loopback port, and keeps
@@ -30,7 +32,17 @@ import org.apache.kafka.server.common.MetadataVersion;
  */
 public final class EmbeddedKafka implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedKafka.class);
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
+    static {
+        try {
+            TransactionMarkerPatch.apply();
+        } catch (LinkageError e) {
+            // This happens in tests that have started another kind of broker in the same JVM.
+            LOG.warn("The embedded Kafka runs without the patch for KAFKA-20734: {}", e.getMessage());
+        }
+    }
 
     private final KafkaRaftServer server;
     private final int port;

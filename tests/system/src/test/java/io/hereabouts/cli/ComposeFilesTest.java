@@ -3,24 +3,39 @@ package io.hereabouts.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import java.io.File;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 class ComposeFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"../../docker-compose.yml", "../../deploy/docker/cluster.yml"})
     void shouldPublishOnlyMqttBeyondLoopback(String file) throws IOException {
-        JsonNode services = new YAMLMapper().readTree(new File(file)).path("services");
-
-        assertThat(services.propertyStream()
+        assertThat(services(file)
+                        .propertyStream()
                         .filter(service -> !service.getKey().equals("haproxy"))
                         .flatMap(service -> service.getValue().path("ports").valueStream())
                         .map(JsonNode::asText))
                 .isNotEmpty()
                 .allMatch(port -> port.startsWith("127.0.0.1:"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"../../docker-compose.yml", "../../deploy/docker/cluster.yml"})
+    void shouldPatchEveryKafkaBroker(String file) throws IOException {
+        assertThat(services(file).findParents("KAFKA_NODE_ID"))
+                .isNotEmpty()
+                .allMatch(environment -> environment.path("KAFKA_OPTS").asText().contains("KAFKA-20734.jar"));
+    }
+
+    private static JsonNode services(String file) throws IOException {
+        // Jackson's YAML reader does not resolve anchors.
+        Object compose = new Yaml().load(Files.readString(Path.of(file)));
+        return new ObjectMapper().valueToTree(compose).path("services");
     }
 }
