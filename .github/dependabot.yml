@@ -14,6 +14,13 @@ updates:
     schedule:
       interval: weekly
 
+  - package-ecosystem: docker
+    directory: /deploy/docker
+    schedule:
+      interval: weekly
+    allow:
+      - dependency-name: apache/kafka
+
   - package-ecosystem: docker-compose
     directory: /
     schedule:

@@ -28,12 +28,13 @@ EXPOSE 1883 8000 8080 9400
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["/opt/hereabouts/health"]
 ENTRYPOINT ["/opt/hereabouts/bin/hereabouts"]
 
-# Packs the class TransactionMarkerPatch as a Java agent. The fixed date keeps the image the same in every build, so that
-# Compose does not restart Kafka after each change to Hereabouts.
+# Packs the class TransactionMarkerPatch as a Java agent. The fixed date lets Docker reuse the cached layer of the Kafka
+# image after other classes have changed.
 FROM build AS kafka-patch
 WORKDIR /patch
 RUN cp /src/cli/target/quick/hereabouts/lib/javassist-*.jar javassist.jar \
-    && printf 'Premain-Class: io.hereabouts.cli.launcher.TransactionMarkerPatch\nClass-Path: javassist.jar\n' >/manifest \
+    && echo 'Premain-Class: io.hereabouts.cli.launcher.TransactionMarkerPatch' >/manifest \
+    && echo 'Class-Path: javassist.jar' >>/manifest \
     && jar --create --file KAFKA-20734.jar --manifest /manifest --date 2026-12-31T00:00:00Z \
         -C /src/cli/target/quick/classes io/hereabouts/cli/launcher/TransactionMarkerPatch.class
 

@@ -39,7 +39,11 @@ public final class EmbeddedKafka implements AutoCloseable {
         try {
             TransactionMarkerPatch.apply();
         } catch (LinkageError e) {
-            // This happens in tests that have started another kind of broker in the same JVM.
+            // A subclass means that the patch is broken. A plain LinkageError means that Kafka was already loaded, as
+            // in tests that have started another kind of broker in the same JVM.
+            if (e.getClass() != LinkageError.class) {
+                throw e;
+            }
             LOG.warn("The embedded Kafka runs without the patch for KAFKA-20734: {}", e.getMessage());
         }
     }

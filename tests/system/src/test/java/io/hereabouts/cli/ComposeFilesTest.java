@@ -28,9 +28,13 @@ class ComposeFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"../../docker-compose.yml", "../../deploy/docker/cluster.yml"})
     void shouldPatchEveryKafkaBroker(String file) throws IOException {
-        assertThat(services(file).findParents("KAFKA_NODE_ID"))
+        assertThat(services(file))
+                .filteredOn(service -> service.path("environment").has("KAFKA_NODE_ID"))
                 .isNotEmpty()
-                .allMatch(environment -> environment.path("KAFKA_OPTS").asText().contains("KAFKA-20734.jar"));
+                .allSatisfy(broker -> {
+                    assertThat(broker.at("/build/target").asText()).isEqualTo("kafka");
+                    assertThat(broker.at("/environment/KAFKA_OPTS").asText()).contains("KAFKA-20734.jar");
+                });
     }
 
     private static JsonNode services(String file) throws IOException {
