@@ -64,6 +64,9 @@ final class Doctor {
         boolean kafka = check("kafka", this::kafka);
         check("topics", this::topics, "kafka");
         warn("durability", this::durability, "topics");
+        if (kafka) {
+            TransactionsCheck.run(wiring.kafka(), wiring.topics()).ifPresent(checks::add);
+        }
         // An edge without heartbeats is only a warning, because the clients of other edges are not affected.
         warn("leases", this::leases, "topics");
         if (wiring.settings().world().kind() == StackSettings.Kind.POSTGIS) {

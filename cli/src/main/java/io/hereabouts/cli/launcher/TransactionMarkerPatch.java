@@ -16,7 +16,7 @@ import org.apache.kafka.metadata.MetadataCache;
  *
  * <p>Using Kafka 4.2 is not an option, because it cannot read the data of Kafka 4.3, which Hereabouts 2.0.0 used.
  * Setting {@code controlled.shutdown.enable=false} makes the fault more frequent. Delete this class when
- * {@code TransactionMarkerPatchIT} passes without it.
+ * {@code TransactionMarkerPatchIT} can no longer make a transaction hang.
  *
  * <p>This class is also the Java agent of the brokers in Docker Compose, so it must use no other class of Hereabouts.
  */

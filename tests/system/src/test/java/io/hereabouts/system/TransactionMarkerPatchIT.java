@@ -3,7 +3,9 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.cli.CommandResult;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.runtime.ops.Started;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,57 +33,94 @@ import org.junit.jupiter.api.io.TempDir;
 class TransactionMarkerPatchIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final String TRANSACTIONAL_ID = "writer";
-    private static final TopicPartition OFFLINE = new TopicPartition("offline", 0);
-    private static final String DELETED = "deleted";
+    private static final String TRANSACTIONAL_ID = "hereabouts.writer";
+    private static final TopicPartition OFFLINE = new TopicPartition("hereabouts.offline", 0);
+    private static final String DELETED = "hereabouts.deleted";
+
+    private final Started started = new Started();
+    private RestartableKafka coordinator;
+    private Admin admin;
 
     @TempDir
     Path directory;
 
+    @AfterEach
+    void stop() {
+        started.close();
+    }
+
     @Test
-    @SuppressWarnings("try") // The second broker only has to run.
     void shouldWaitForAPartitionWithoutLeaderButNotForADeletedOne() throws Exception {
-        try (RestartableKafka coordinator = new RestartableKafka(directory.resolve("1"), 0);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", coordinator.bootstrapServers()));
-                Producer<String, String> producer = producer(coordinator)) {
-            producer.initTransactions();
-            try (EmbeddedKafka second = launchSecondBroker(admin)) {
-                admin.createTopics(List.of(
-                                new NewTopic(OFFLINE.topic(), Map.of(0, List.of(2))),
-                                new NewTopic(DELETED, Map.of(0, List.of(1)))))
-                        .all()
-                        .get();
-                producer.beginTransaction();
-                producer.send(new ProducerRecord<>(OFFLINE.topic(), "x")).get();
-                producer.send(new ProducerRecord<>(DELETED, "x")).get();
-                admin.deleteTopics(List.of(DELETED)).all().get();
-            }
-            await().atMost(TIMEOUT).until(() -> !hasLeader(admin));
+        startCoordinator();
 
-            producer.commitTransaction();
+        commitWithoutLeader();
 
-            try (EmbeddedKafka second = launchSecondBroker(admin)) {
-                await().atMost(TIMEOUT).until(() -> transactionState(admin) == TransactionState.COMPLETE_COMMIT);
-                List<ProducerState> producers = admin.describeProducers(List.of(OFFLINE))
-                        .partitionResult(OFFLINE)
-                        .get()
-                        .activeProducers();
-                assertThat(producers).hasSize(1);
-                assertThat(producers.get(0).currentTransactionStartOffset())
-                        .as("the first offset of a hanging transaction")
-                        .isEmpty();
-            }
+        List<ProducerState> producers = admin.describeProducers(List.of(OFFLINE))
+                .partitionResult(OFFLINE)
+                .get()
+                .activeProducers();
+        assertThat(producers).hasSize(1);
+        assertThat(producers.get(0).currentTransactionStartOffset())
+                .as("the first offset of a hanging transaction")
+                .isEmpty();
+    }
+
+    @Test
+    void shouldLetDoctorFindTheTransactionThatHangsWithoutThePatch() throws Exception {
+        startCoordinator("env", KafkaMain.WITHOUT_PATCH + "=true");
+        commitWithoutLeader();
+        beginTransaction("hereabouts.healthy")
+                .send(new ProducerRecord<>(OFFLINE.topic(), "x"))
+                .get();
+
+        CommandResult doctor = CommandResult.of(
+                new String[] {"doctor", "-p", "1"}, "--set=kafka.bootstrap-servers=" + coordinator.bootstrapServers());
+
+        assertThat(doctor.out().lines())
+                .filteredOn(line -> line.contains(" transactions "))
+                .singleElement()
+                .asString()
+                .startsWith("FAILED")
+                .endsWith("abort' with '--topic hereabouts.offline --partition 0 --start-offset 0'");
+    }
+
+    private void startCoordinator(String... commandPrefix) throws Exception {
+        coordinator = started.add(new RestartableKafka(directory.resolve("1"), 0, () -> List.of(commandPrefix)));
+        admin = started.add(Admin.create(Map.of("bootstrap.servers", coordinator.bootstrapServers())));
+    }
+
+    /** Commits while the second broker is stopped, starts that broker again, and waits until the commit is complete. */
+    private void commitWithoutLeader() throws Exception {
+        // The transaction begins while there is only one broker, which therefore becomes its coordinator.
+        Producer<String, String> producer = beginTransaction(TRANSACTIONAL_ID);
+        EmbeddedKafka second = launchSecondBroker();
+        try (second) {
+            admin.createTopics(List.of(
+                            new NewTopic(OFFLINE.topic(), Map.of(0, List.of(2))),
+                            new NewTopic(DELETED, Map.of(0, List.of(1)))))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>(OFFLINE.topic(), "x")).get();
+            producer.send(new ProducerRecord<>(DELETED, "x")).get();
+            admin.deleteTopics(List.of(DELETED)).all().get();
         }
+        await().atMost(TIMEOUT).until(() -> !hasLeader());
+        producer.commitTransaction();
+        started.add(launchSecondBroker());
+        await().atMost(TIMEOUT).until(() -> transactionState() == TransactionState.COMPLETE_COMMIT);
     }
 
-    private static Producer<String, String> producer(RestartableKafka kafka) {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", kafka.bootstrapServers(), "transactional.id", TRANSACTIONAL_ID),
+    private Producer<String, String> beginTransaction(String transactionalId) {
+        Producer<String, String> producer = started.add(new KafkaProducer<>(
+                Map.of("bootstrap.servers", coordinator.bootstrapServers(), "transactional.id", transactionalId),
                 new StringSerializer(),
-                new StringSerializer());
+                new StringSerializer()));
+        producer.initTransactions();
+        producer.beginTransaction();
+        return producer;
     }
 
-    private EmbeddedKafka launchSecondBroker(Admin admin) throws Exception {
+    private EmbeddedKafka launchSecondBroker() throws Exception {
         String clusterId = admin.describeCluster().clusterId().get();
         ConfigResource first = new ConfigResource(ConfigResource.Type.BROKER, "1");
         String voters = admin.describeConfigs(List.of(first))
@@ -98,7 +138,7 @@ class TransactionMarkerPatchIT {
         });
     }
 
-    private static boolean hasLeader(Admin admin) throws Exception {
+    private boolean hasLeader() throws Exception {
         TopicDescription topic = admin.describeTopics(List.of(OFFLINE.topic()))
                 .allTopicNames()
                 .get()
@@ -106,7 +146,7 @@ class TransactionMarkerPatchIT {
         return topic.partitions().get(0).leader() != null;
     }
 
-    private static TransactionState transactionState(Admin admin) throws Exception {
+    private TransactionState transactionState() throws Exception {
         return admin.describeTransactions(List.of(TRANSACTIONAL_ID))
                 .description(TRANSACTIONAL_ID)
                 .get()
