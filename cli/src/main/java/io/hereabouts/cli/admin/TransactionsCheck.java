@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
- * The check {@code transactions} of {@code doctor}. A transaction hangs if it is open in a partition, although its
+ * The check {@code transactions} of {@code doctor}. A transaction hangs if it is open in a partition, but its
  * coordinator no longer lists that partition (KIP-664). The check sees only the partitions that the Kafka user may
  * read, and the transactional ids that the user may describe. It therefore never reports a success.
  */
@@ -31,7 +31,7 @@ final class TransactionsCheck {
     private static final String NAME = "transactions";
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    private record OpenTransaction(TopicPartition partition, long producerId, long startOffset) {
+    record OpenTransaction(TopicPartition partition, long producerId, long startOffset) {
 
         boolean isMissingFrom(TransactionDescription coordinated) {
             return coordinated.producerId() == producerId
@@ -63,7 +63,8 @@ final class TransactionsCheck {
                 return Optional.empty();
             }
             String detail = "a hanging transaction blocks the readers of a Kafka topic (see 'Hanging transactions' in"
-                    + " the troubleshooting guide); run 'kafka-transactions.sh --bootstrap-server "
+                    + " the troubleshooting guide); if doctor reports the same offsets again,"
+                    + " run 'kafka-transactions.sh --bootstrap-server "
                     + kafka.bootstrapServers() + " abort' with "
                     + hanging.stream().map(OpenTransaction::abortOptions).collect(Collectors.joining(", then with "));
             return Optional.of(new Check(NAME, Check.State.FAILED, detail, 0));
@@ -79,9 +80,17 @@ final class TransactionsCheck {
             return open;
         }
         Collection<TransactionDescription> coordinated = askCoordinators(open);
-        // The partitions are asked again, because a healthy transaction may have ended before its coordinator answered.
-        return openIn(partitions).stream()
-                .filter(open::contains)
+        return hanging(open, coordinated, openIn(partitions));
+    }
+
+    /**
+     * Selects the transactions that their coordinator does not list. They must have been open both before and after the
+     * coordinator answered, because healthy transactions begin and end in between.
+     */
+    static List<OpenTransaction> hanging(
+            List<OpenTransaction> before, Collection<TransactionDescription> coordinated, List<OpenTransaction> after) {
+        return after.stream()
+                .filter(before::contains)
                 .filter(transaction -> coordinated.stream().anyMatch(transaction::isMissingFrom))
                 .toList();
     }
