@@ -33,14 +33,14 @@ final class TransactionsCheck {
 
     record OpenTransaction(TopicPartition partition, long producerId, long startOffset) {
 
-        boolean isMissingFrom(TransactionDescription coordinated) {
-            return coordinated.producerId() == producerId
-                    && !coordinated.topicPartitions().contains(partition);
+        boolean isMissingFrom(TransactionDescription description) {
+            return description.producerId() == producerId
+                    && !description.topicPartitions().contains(partition);
         }
 
-        String abortOptions() {
-            return "'--topic " + partition.topic() + " --partition " + partition.partition() + " --start-offset "
-                    + startOffset + "'";
+        String abortCommand(KafkaConnection kafka) {
+            return "kafka-transactions.sh --bootstrap-server " + kafka.bootstrapServers() + " abort --topic "
+                    + partition.topic() + " --partition " + partition.partition() + " --start-offset " + startOffset;
         }
     }
 
@@ -52,8 +52,12 @@ final class TransactionsCheck {
         this.prefix = prefix;
     }
 
-    /** Returns a failed check that lists the hanging transactions of this system, or empty if it has found none. */
+    /**
+     * Returns a failed check that lists the hanging transactions of this system, a skipped check if a request to Kafka
+     * has failed, or empty if no hanging transaction was found.
+     */
     static Optional<Check> run(KafkaConnection kafka, TopicCatalogue topics) throws InterruptedException {
+        long begin = System.nanoTime();
         Map<String, Object> settings = kafka.base("hereabouts-doctor");
         settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
         settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
@@ -63,11 +67,11 @@ final class TransactionsCheck {
                 return Optional.empty();
             }
             String detail = "a hanging transaction blocks the readers of a Kafka topic (see 'Hanging transactions' in"
-                    + " the troubleshooting guide); if doctor reports the same offsets again,"
-                    + " run 'kafka-transactions.sh --bootstrap-server "
-                    + kafka.bootstrapServers() + " abort' with "
-                    + hanging.stream().map(OpenTransaction::abortOptions).collect(Collectors.joining(", then with "));
-            return Optional.of(new Check(NAME, Check.State.FAILED, detail, 0));
+                    + " the troubleshooting guide); if doctor reports the same offsets again, run: "
+                    + hanging.stream()
+                            .map(transaction -> transaction.abortCommand(kafka))
+                            .collect(Collectors.joining("; "));
+            return Optional.of(new Check(NAME, Check.State.FAILED, detail, (System.nanoTime() - begin) / 1_000_000));
         } catch (ExecutionException e) {
             return Optional.of(Check.skipped(NAME, "cannot look for hanging transactions: " + Causes.rootOf(e)));
         }
@@ -79,8 +83,8 @@ final class TransactionsCheck {
         if (open.isEmpty()) {
             return open;
         }
-        Collection<TransactionDescription> coordinated = askCoordinators(open);
-        return hanging(open, coordinated, openIn(partitions));
+        Collection<TransactionDescription> descriptions = askCoordinators(open);
+        return hanging(open, descriptions, openIn(partitions));
     }
 
     /**
@@ -88,10 +92,12 @@ final class TransactionsCheck {
      * coordinator answered, because healthy transactions begin and end in between.
      */
     static List<OpenTransaction> hanging(
-            List<OpenTransaction> before, Collection<TransactionDescription> coordinated, List<OpenTransaction> after) {
+            List<OpenTransaction> before,
+            Collection<TransactionDescription> descriptions,
+            List<OpenTransaction> after) {
         return after.stream()
                 .filter(before::contains)
-                .filter(transaction -> coordinated.stream().anyMatch(transaction::isMissingFrom))
+                .filter(transaction -> descriptions.stream().anyMatch(transaction::isMissingFrom))
                 .toList();
     }
 

@@ -39,8 +39,8 @@ public final class EmbeddedKafka implements AutoCloseable {
         try {
             TransactionMarkerPatch.apply();
         } catch (LinkageError e) {
-            // A subclass means that the patch is broken. A plain LinkageError means that Kafka was already loaded, as
-            // in tests that have started another kind of broker in the same JVM.
+            // A plain LinkageError means that Kafka was already loaded, as in tests that have started another kind of
+            // broker in the same JVM. A more specific error, such as a VerifyError, means that the patch is broken.
             if (e.getClass() != LinkageError.class) {
                 throw e;
             }

@@ -37,6 +37,19 @@ class ComposeFilesTest {
                 });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"resolver", "router", "tracker", "edge", "console"})
+    void shouldDependOnEveryBrokerSoThatKafkaStopsLast(String server) throws IOException {
+        String dependencies = "/" + server + "/depends_on";
+
+        assertThat(services("../../docker-compose.yml").at(dependencies).fieldNames())
+                .toIterable()
+                .contains("kafka");
+        assertThat(services("../../deploy/docker/cluster.yml").at(dependencies).fieldNames())
+                .toIterable()
+                .contains("kafka-2", "kafka-3");
+    }
+
     private static JsonNode services(String file) throws IOException {
         // Jackson's YAML reader does not resolve anchors.
         Object compose = new Yaml().load(Files.readString(Path.of(file)));

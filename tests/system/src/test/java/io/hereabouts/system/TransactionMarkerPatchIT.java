@@ -81,7 +81,8 @@ class TransactionMarkerPatchIT {
                 .singleElement()
                 .asString()
                 .startsWith("FAILED")
-                .endsWith("abort' with '--topic hereabouts.offline --partition 0 --start-offset 0'");
+                .endsWith("run: kafka-transactions.sh --bootstrap-server " + coordinator.bootstrapServers()
+                        + " abort --topic hereabouts.offline --partition 0 --start-offset 0");
     }
 
     private void startCoordinator(String... commandPrefix) throws Exception {
