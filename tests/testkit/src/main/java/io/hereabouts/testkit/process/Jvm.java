@@ -92,6 +92,12 @@ public final class Jvm {
         return this;
     }
 
+    /** Adds variables to the child's environment. */
+    public Jvm environment(Map<String, String> variables) {
+        builder.environment().putAll(variables);
+        return this;
+    }
+
     /** Removes the environment variables whose names match from the child's environment. */
     public Jvm withoutEnvironment(Predicate<String> names) {
         builder.environment().keySet().removeIf(names);
