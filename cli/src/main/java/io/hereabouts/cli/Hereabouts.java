@@ -23,6 +23,7 @@ import io.hereabouts.cli.run.DemoCommand;
 import io.hereabouts.cli.run.UpCommand;
 import io.hereabouts.cli.world.ResolveCommand;
 import io.hereabouts.cli.world.WorldCommand;
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -91,11 +92,20 @@ public final class Hereabouts {
     /** Executes the command that the arguments select, and exits the JVM with its exit code. */
     public static void run(CommandLine commands, String[] args) {
         OutOfMemoryExit.watchUncaughtExceptions();
+        // Exiting needs a thread of its own, because the shutdown hooks wait for the thread that has died.
+        var unused = CriticalThreads.firstDeath()
+                .thenAcceptAsync(Hereabouts::stop, task -> new Thread(task, "hereabouts-exit").start());
         // The output is always UTF-8. Without a locale, as in a cron job, Java would print '?' for non-ASCII
         // characters.
         System.exit(commands.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
                 .execute(args));
+    }
+
+    /** Shuts the running command down as a signal does, but with the exit code of a failure. */
+    private static void stop(String reason) {
+        System.err.println("hereabouts: stopping: " + compact(reason));
+        System.exit(1);
     }
 
     /**

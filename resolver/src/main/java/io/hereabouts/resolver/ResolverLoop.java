@@ -12,6 +12,7 @@ import io.hereabouts.resolver.ownership.PartitionAssignment;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.kafka.PerGeneration;
 import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.feed.EntitiesFeed;
@@ -166,11 +167,7 @@ final class ResolverLoop implements PerGeneration.Part {
         return readyOrStopped.await(atMost.toMillis(), TimeUnit.MILLISECONDS) && !ended;
     }
 
-    /**
-     * Returns why the liveness check fails: the loop or the edge expiry has died, or a thread is stuck. The death of
-     * the thread that follows {@code filters} is not fatal, because the loop then begins a new epoch with a new
-     * follower.
-     */
+    /** Returns why the liveness check fails: the loop or the edge expiry has died, or a thread is stuck. */
     @Override
     public Optional<String> dead() {
         return ended && !closing
@@ -199,6 +196,8 @@ final class ResolverLoop implements PerGeneration.Part {
     private void run() {
         try {
             watchdog.watch(this::follow);
+        } catch (RuntimeException | Error e) {
+            CriticalThreads.died(e);
         } finally {
             ended = true;
             readyOrStopped.countDown();

@@ -1,6 +1,7 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -49,8 +50,7 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
         this.catalogue = config.topics();
         this.liveness = EdgeLiveness.follow(config);
         this.admin = Admin.create(config.kafka().base("hereabouts-router-edges"));
-        long interval = config.edgeCheckInterval().toMillis();
-        var unused = checks.scheduleWithFixedDelay(this::checkAll, interval, interval, TimeUnit.MILLISECONDS);
+        CriticalThreads.repeat(checks, config.edgeCheckInterval(), this::checkAll);
     }
 
     @Override

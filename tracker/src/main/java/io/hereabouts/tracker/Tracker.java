@@ -8,6 +8,7 @@ import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TrackerStatus;
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
@@ -187,8 +188,10 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             } catch (InterruptedException e) {
                 LOG.trace("Thread {} has stopped", name);
             } catch (RuntimeException | Error e) {
-                death = "Thread " + name + " has died: " + e;
-                LOG.error("Thread {} has died", name, e);
+                // Kafka's clients answer the interrupt of close() with an unchecked exception.
+                if (!Thread.currentThread().isInterrupted()) {
+                    death = CriticalThreads.died(e);
+                }
             }
         });
         thread.start();

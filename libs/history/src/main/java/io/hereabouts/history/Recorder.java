@@ -9,6 +9,7 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.Causes;
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
@@ -191,6 +192,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
                 }
             }
         });
+        thread.setUncaughtExceptionHandler((failed, error) -> CriticalThreads.died(error));
         thread.start();
         started.add(() -> {
             thread.interrupt();

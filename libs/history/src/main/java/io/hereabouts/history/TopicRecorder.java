@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +32,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads one Kafka topic in batches for a {@link BatchWriter}. After a rebalance or any failure, it discards the batch,
@@ -38,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * their metadata, but only so that other programs can see the lag. Confined to the thread of its follower.
  */
 final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListener {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicRecorder.class);
 
     private static final int MAX_BATCH_RECORDS = 50_000;
     private static final int MAX_BATCH_BYTES = 16 << 20;
@@ -147,6 +151,16 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
             // The consumer keeps polling, so that it stays in its group.
             consumer.pause(consumer.assignment());
             var unused = reader.poll(RETRY_BACKOFF);
+        } catch (KafkaException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            // The history must not stop the process. No record is skipped, because the next writer resumes at the
+            // offsets in the database.
+            if (monitor.failure().isEmpty()) {
+                LOG.error("Unexpected error while recording {}", topic.name(), e);
+            }
+            onError(e);
+            TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF.toMillis());
         }
     }
 

@@ -115,7 +115,8 @@ public final class DeliveryConsumer {
         try {
             List<Object> batch = new ArrayList<>();
             int bytes = 0;
-            for (ConsumerRecord<byte[], byte[]> record : reader.poll(POLL)) {
+            List<ConsumerRecord<byte[], byte[]>> records = reader.poll(POLL);
+            for (ConsumerRecord<byte[], byte[]> record : records) {
                 if (bytes >= BATCH_BYTES) {
                     List<Object> full = List.copyOf(batch);
                     submit(record.offset(), bytes, capacity, () -> process(full, record.offset(), dispatcher, control));
@@ -125,7 +126,10 @@ public final class DeliveryConsumer {
                 decode(record, batch);
                 bytes += record.serializedValueSize();
             }
-            long next = reader.consumer().position(partition);
+            // Asking for the position can time out after a change of the leader, which would lose the batch.
+            long next = records.isEmpty()
+                    ? reader.consumer().position(partition)
+                    : records.get(records.size() - 1).offset() + 1;
             if (next != submitted) {
                 submit(next, bytes, capacity, () -> process(batch, next, dispatcher, control));
             }

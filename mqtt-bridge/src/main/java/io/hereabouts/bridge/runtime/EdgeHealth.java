@@ -1,14 +1,15 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -62,7 +63,7 @@ public final class EdgeHealth implements HealthCheck {
     AutoCloseable startProbing() {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-edge-watchdog"));
-        var unused = timer.scheduleWithFixedDelay(this::probeThreads, 1, 1, TimeUnit.SECONDS);
+        CriticalThreads.repeat(timer, Duration.ofSeconds(1), this::probeThreads);
         return timer::shutdownNow;
     }
 

@@ -64,9 +64,13 @@ public final class EdgeLifecycle {
         beforeClose.add(task);
     }
 
-    /** Starts the follower now, includes it in the edge's health, and closes it with the edge. */
+    /**
+     * Starts the follower now, includes it in the edge's health, and closes it with the edge. If the follower dies, the
+     * edge is fenced, because its state may lack records and must not be stored.
+     */
     public void follow(TopicFollower follower) {
         health.watch(own(follower));
+        var unused = follower.death().thenAccept(fencing::fence);
         follower.start();
     }
 

@@ -111,21 +111,15 @@ public final class EdgeExpiry implements TopicFollower.Task {
 
     @Override
     public void poll() throws InterruptedException {
-        try {
-            if (removal == null) {
-                log.readToEnd();
-                scannedAt = System.nanoTime();
-                removal = newRemoval.get();
-            }
-            log.read(Duration.ofNanos(scanIntervalNanos / POLLS_PER_SCAN), event -> {});
-            if (System.nanoTime() - scannedAt > scanIntervalNanos && isOwner.getAsBoolean()) {
-                scannedAt = System.nanoTime();
-                scan(removal);
-            }
-        } catch (VirtualMachineError e) {
-            // Rethrow as an exception that the follower retries, because a large resolution may have used up the memory
-            // only for a moment.
-            throw new IllegalStateException("Failed to scan for expired edges", e);
+        if (removal == null) {
+            log.readToEnd();
+            scannedAt = System.nanoTime();
+            removal = newRemoval.get();
+        }
+        log.read(Duration.ofNanos(scanIntervalNanos / POLLS_PER_SCAN), event -> {});
+        if (System.nanoTime() - scannedAt > scanIntervalNanos && isOwner.getAsBoolean()) {
+            scannedAt = System.nanoTime();
+            scan(removal);
         }
     }
 

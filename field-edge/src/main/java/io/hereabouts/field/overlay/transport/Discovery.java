@@ -3,6 +3,7 @@ package io.hereabouts.field.overlay.transport;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Message;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -16,6 +17,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.MembershipKey;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -96,7 +98,8 @@ final class Discovery implements AutoCloseable {
             channel.close();
             throw e;
         }
-        var unused = scanner.scheduleWithFixedDelay(this::scan, 0, SCAN_SECONDS, TimeUnit.SECONDS);
+        scanner.execute(this::scan);
+        CriticalThreads.repeat(scanner, Duration.ofSeconds(SCAN_SECONDS), this::scan);
         new DefaultThreadFactory("hereabouts-overlay-receive", true)
                 .newThread(this::receive)
                 .start();

@@ -6,6 +6,7 @@ import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
@@ -62,8 +63,7 @@ public final class AccessControl implements AutoCloseable {
         file.onChange(this::notifyListeners);
         // The token keys are fetched now, because they are needed to authorize the wills of restored sessions.
         checkTokenKeys();
-        long millis = settings.reload().toMillis();
-        var unused = timer.scheduleWithFixedDelay(this::checkTokenKeys, millis, millis, TimeUnit.MILLISECONDS);
+        CriticalThreads.repeat(timer, settings.reload(), this::checkTokenKeys);
     }
 
     private static WatchedFile<Policy> watch(
@@ -95,7 +95,7 @@ public final class AccessControl implements AutoCloseable {
                 notifyListeners();
             }
         } catch (RuntimeException e) {
-            // An exception that escaped would cancel the periodic check.
+            // A bad answer of the identity provider must not stop the process.
             LOG.error("Failed to check the keys of jwks-url", e);
         }
     }

@@ -1,6 +1,7 @@
 package io.hereabouts.runtime.kafka;
 
 import io.hereabouts.runtime.kafka.ConsumerGroups.Offsets;
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
@@ -85,8 +86,7 @@ public final class ReplayThrottle implements AutoCloseable {
      */
     public static ReplayThrottle start(KafkaConnection kafka, String clientId, Supplier<TopicCatalogue> published) {
         var throttle = new ReplayThrottle(kafka, clientId, published);
-        var unused =
-                throttle.timer.scheduleWithFixedDelay(throttle::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        CriticalThreads.repeat(throttle.timer, Duration.ofMillis(TICK_MILLIS), throttle::tick);
         return throttle;
     }
 

@@ -1,9 +1,12 @@
 package io.hereabouts.runtime.kafka;
 
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -27,8 +30,8 @@ import org.slf4j.LoggerFactory;
  *       and retries. The {@code OutageLog} of the process logs the outage.
  *   <li>A position that is out of range is reset to the beginning of the partition, or to the end if the reader started
  *       at the end.
- *   <li>Any other runtime exception is a bug. It is logged, and the follower continues.
- *   <li>An {@link Error} ends the thread, and the follower reports that it is dead.
+ *   <li>Any other exception ends the thread, and {@linkplain CriticalThreads stops the process}. The task may have
+ *       handled only some records of its last poll, so continuing would skip the others.
  * </ul>
  */
 public final class TopicFollower implements HealthCheck, AutoCloseable {
@@ -37,12 +40,15 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
     @FunctionalInterface
     public interface Task {
 
-        /** Polls the reader once and handles the records. May also reassign the reader and do periodic work. */
+        /**
+         * Polls the reader once and handles the records. May also reassign the reader and do periodic work. The records
+         * must be handled or kept before the next request to Kafka, because they are not read again if it fails.
+         */
         void poll() throws InterruptedException;
 
         /**
-         * Called after {@link #poll} has thrown an exception, and after any offsets that were out of range have been
-         * reset. If this method throws, the follower's thread ends and the follower reports that it is dead.
+         * Called after {@link #poll} has thrown a {@link KafkaException}, and after any offsets that were out of range
+         * have been reset. An exception from this method stops the process.
          */
         default void onError(RuntimeException error) {}
 
@@ -64,9 +70,10 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
     private final Task task;
     private final Duration outageAfter;
     private final Thread thread;
+    private final CompletableFuture<String> death = new CompletableFuture<>();
 
     private volatile @Nullable String outage;
-    private volatile @Nullable Throwable death;
+
     private volatile boolean closing;
     private boolean stopped;
 
@@ -101,9 +108,14 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
         reader.consumer().wakeup();
     }
 
+    /** Returns a stage that completes with the reason if an exception ends the follower's thread. */
+    public CompletionStage<String> death() {
+        return death.minimalCompletionStage();
+    }
+
     @Override
     public Optional<String> dead() {
-        return Optional.ofNullable(death).map(cause -> "Thread " + thread.getName() + " has died: " + cause);
+        return Optional.ofNullable(death.getNow(null));
     }
 
     @Override
@@ -112,21 +124,22 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
     }
 
     private void run() {
+        Throwable cause = null;
         try {
             while (!closing) {
                 pollOnce();
             }
         } catch (InterruptedException | RuntimeException | Error e) {
             if (!closing) {
-                death = e;
-                LOG.error("Thread {} has died", thread.getName(), e);
+                cause = e;
+                death.complete(CriticalThreads.died(e));
             }
         } finally {
             markStopped();
             // The interrupt flag is cleared so that an interrupt from close() does not abort the task's onStop().
             Thread.interrupted();
             try (reader) {
-                task.onStop(death);
+                task.onStop(cause);
             }
         }
     }
@@ -139,21 +152,19 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
             LOG.trace("{} was woken up", thread.getName());
         } catch (InterruptException e) {
             throw e;
-        } catch (RuntimeException e) {
+        } catch (KafkaException e) {
             if (!closing) {
                 recover(e);
             }
         }
     }
 
-    private void recover(RuntimeException error) throws InterruptedException {
+    private void recover(KafkaException error) throws InterruptedException {
         if (error instanceof OffsetOutOfRangeException outOfRange) {
             LOG.warn("{} resets its offsets; records may be missing: {}", thread.getName(), error.getMessage());
             reader.resetOffsets(outOfRange.partitions());
-        } else if (error instanceof KafkaException) {
-            beginOutage(error.toString());
         } else {
-            LOG.error("Unexpected error in {}; continuing with the next poll", thread.getName(), error);
+            beginOutage(error.toString());
         }
         task.onError(error);
         TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF.toMillis());

@@ -1,5 +1,6 @@
 package io.hereabouts.runtime.settings;
 
+import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,8 +71,7 @@ public final class WatchedFile<T> implements AutoCloseable {
             throw new IllegalStateException(setting + " " + path + ": " + e.getMessage(), e);
         }
         this.timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-" + setting));
-        long millis = interval.toMillis();
-        var unused = timer.scheduleWithFixedDelay(this::reloadIfChanged, millis, millis, TimeUnit.MILLISECONDS);
+        CriticalThreads.repeat(timer, interval, this::reloadIfChanged);
     }
 
     /** Returns the parsed content of the last valid version of the file. */

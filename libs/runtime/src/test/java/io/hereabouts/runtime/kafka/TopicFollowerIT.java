@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TopicFollowerIT {
 
@@ -103,21 +105,16 @@ class TopicFollowerIT {
         }
     }
 
-    @Test
-    void shouldContinueAfterABugAndDieOfAnError() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"bug, IllegalStateException", "error, StackOverflowError"})
+    void shouldDieRatherThanSkipTheRestOfAPoll(String key, String cause) throws Exception {
+        write("before", key, "after");
         try (TopicFollower follower = follower(reader(), TIMEOUT)) {
             follower.start();
-            write("bug");
-            await().atMost(TIMEOUT).until(() -> !errors.isEmpty());
-            write("a");
-            await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
-            assertThat(seen).containsExactly("a");
-            assertThat(follower.dead()).isEmpty();
+            await().atMost(TIMEOUT).until(() -> follower.dead().isPresent() || !errors.isEmpty());
 
-            write("error");
-
-            await().atMost(TIMEOUT).until(() -> follower.dead().isPresent());
-            assertThat(follower.dead()).contains("Thread test has died: java.lang.StackOverflowError");
+            assertThat(follower.dead().orElse("alive")).startsWith("Thread test has died: java.lang." + cause);
+            assertThat(seen).containsExactly("before");
         }
     }
 

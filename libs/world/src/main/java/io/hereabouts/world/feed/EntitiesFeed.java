@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
  * the whole topic as one change set. After that, it applies each change set as {@link WorldWriter} wrote it. Two
  * resolvers at the same world version therefore have the same entities.
  *
- * <p>A record that belongs to no change set is counted and skipped. A batch that fails for any other reason is counted
- * and skipped too. A failure during the initial load restarts the load.
+ * <p>A record that belongs to no change set is counted and skipped. A failure of Kafka during the initial load
+ * restarts the load.
  */
 public final class EntitiesFeed implements AutoCloseable, HealthCheck {
 
@@ -52,7 +52,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
     private static final Duration BARRIER_POLL = Duration.ofMillis(200);
 
     private final InMemoryWorld world;
-    private final MeterRegistry meters;
+    private final Counter undecodable;
     private final List<TopicPartition> partitions;
     private final TopicReader reader;
     private final TopicFollower follower;
@@ -75,8 +75,8 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
 
     private EntitiesFeed(KafkaConnection kafka, TopicCatalogue topics, InMemoryWorld world, MeterRegistry meters) {
         this.world = world;
-        this.meters = meters;
-        List.of("undecodable_entity", "bad_batch").forEach(this::dropped);
+
+        this.undecodable = meters.counter("hereabouts.resolver.dropped", "reason", "undecodable_entity");
         Map<String, Object> settings = TopicReader.longPolling(kafka.committedConsumer("hereabouts-entities"));
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 20_000);
         this.reader = TopicReader.openUnfiltered(settings);
@@ -204,13 +204,6 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         }
 
         @Override
-        public void onError(RuntimeException error) {
-            if (!(error instanceof KafkaException)) {
-                dropped("bad_batch").increment();
-            }
-        }
-
-        @Override
         public void onStop(@Nullable Throwable cause) {
             stopped = true;
             loadedOrStopped.countDown();
@@ -305,7 +298,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
                         record.topic(),
                         e.getMessage());
             }
-            dropped("undecodable_entity").increment();
+            undecodable.increment();
         }
     }
 
@@ -321,10 +314,6 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         PhysicalEntity entity = EntityRecords.fromRecord(id.value(), Framing.decode(record.value(), Entity.class))
                 .with(PropertiesHeader.of(record.headers()));
         return changes -> changes.upsert(entity);
-    }
-
-    private Counter dropped(String reason) {
-        return meters.counter("hereabouts.resolver.dropped", "reason", reason);
     }
 
     @Override
