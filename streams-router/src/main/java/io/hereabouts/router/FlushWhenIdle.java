@@ -1,16 +1,16 @@
 package io.hereabouts.router;
 
+import io.hereabouts.runtime.kafka.OrderedProducer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.producer.Callback;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the size of a router's produce requests follow its load. The producer of a stream thread lingers for as long as
@@ -29,10 +29,19 @@ final class FlushWhenIdle {
 
     private FlushWhenIdle() {}
 
+    /**
+     * Creates the producer of a stream thread. A failed write ends that thread, because the edges' watermarks allow no
+     * gap. A new thread then repeats all partitions from their committed offsets.
+     */
     static Producer<byte[], byte[]> newProducer(Map<String, Object> config) {
-        return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()) {
+        return new OrderedProducer(config) {
             @Override
-            public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+            protected boolean maySkip(Exception failure) {
+                return OversizedRecordHandler.drops(failure);
+            }
+
+            @Override
+            public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, @Nullable Callback callback) {
                 UNFLUSHED.set(this);
                 return super.send(record, callback);
             }

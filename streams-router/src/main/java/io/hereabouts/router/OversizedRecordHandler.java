@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.errors.ErrorHandlerContext;
 import org.apache.kafka.streams.errors.ProductionExceptionHandler;
@@ -34,6 +33,10 @@ public final class OversizedRecordHandler implements ProductionExceptionHandler 
         settings.put(OWNER, new Owner(config.topics().deadLetters(), metrics));
     }
 
+    static boolean drops(Exception failure) {
+        return failure instanceof RecordTooLargeException;
+    }
+
     @Override
     public void configure(Map<String, ?> settings) {
         owner = (Owner) settings.get(OWNER);
@@ -41,8 +44,10 @@ public final class OversizedRecordHandler implements ProductionExceptionHandler 
 
     @Override
     public Response handleError(ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception failure) {
-        if (!(failure instanceof RecordTooLargeException)) {
-            return failure instanceof RetriableException ? Response.retry() : Response.fail();
+        if (!drops(failure)) {
+            // With retry(), Kafka Streams would repeat only the task of the first failed record, and commit the offsets
+            // of the other tasks whose records have failed too.
+            return Response.fail();
         }
         Owner router = requireNonNull(owner);
         if (!record.topic().equals(router.deadLetters())) {

@@ -1,16 +1,19 @@
 package io.hereabouts.router;
 
+import io.hereabouts.runtime.ops.Causes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.apache.kafka.clients.consumer.InvalidOffsetException;
+import org.apache.kafka.common.errors.RetriableException;
 
 /**
  * Decides whether a stream thread that has died is replaced. Normally it is, because most causes are transient. The
  * router stops instead if a new thread would fail in the same way, or after more than three failures within a minute. A
  * supervisor can then see that the router is down.
  *
- * <p>If several threads die within 10 s, each at most once, they count as one failure. Not thread-safe.
+ * <p>If several threads die within 10 s, each at most once, they count as one failure. A retriable error of Kafka,
+ * such as an expired batch, does not count at all. Not thread-safe.
  */
 final class ThreadRestartPolicy {
 
@@ -40,6 +43,9 @@ final class ThreadRestartPolicy {
             if (t instanceof InvalidOffsetException || t instanceof Error) {
                 return false;
             }
+        }
+        if (Causes.isCausedBy(cause, RetriableException.class)) {
+            return true;
         }
         while (!recent.isEmpty() && nanos - recent.getFirst() > WITHIN.toNanos()) {
             recent.removeFirst();

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.streams.errors.StreamsException;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,14 @@ class ThreadRestartPolicyTest {
                 .takeWhile(second -> ofMany.shouldReplace(cause, second * SECOND))
                 .count();
         assertThat(restarts).isBetween(3L, 40L);
+    }
+
+    @Test
+    void shouldNeverGiveUpBecauseOfAnOutageOrOfClockSteps() {
+        Throwable expired = new StreamsException(new TimeoutException("Expiring 29 record(s)"));
+        for (int second = 0; second < 10; second++) {
+            assertThat(restarts.shouldReplace(expired, second * SECOND)).isTrue();
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
+import io.hereabouts.runtime.kafka.OrderedProducer;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.DaemonThreads;
@@ -109,7 +110,7 @@ public final class SessionTopic implements SessionStore {
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, Integer.MAX_VALUE);
         // The records of a commit wait for its flush, so that they share one request to Kafka.
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 1_000);
-        KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings);
+        KafkaProducer<byte[], byte[]> producer = new OrderedProducer(settings);
         ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named(config.clientId("commits")));
         lifecycle.own(() -> {
             thread.shutdownNow();

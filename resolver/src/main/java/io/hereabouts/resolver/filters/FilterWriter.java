@@ -7,6 +7,7 @@ import io.hereabouts.resolver.ownership.InputOffset;
 import io.hereabouts.resolver.ownership.OffsetTracker;
 import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.OrderedProducer;
 import io.hereabouts.schemas.avro.FilterPosition;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.avro.Resolved;
@@ -25,35 +26,38 @@ import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 
 /**
  * The writer that carries out {@link Decision}s. It sends their records to the Kafka topic {@code filters} in order,
- * through one idempotent producer. It sends the replies and status updates of a decision when Kafka has acknowledged
- * all records of that decision and of all earlier decisions.
+ * through an {@link OrderedProducer}. It sends the replies and status updates of a decision when Kafka has acknowledged
+ * all records of that decision and of all earlier decisions. After a failed write, it therefore carries out no further
+ * decision until {@link #beginEpoch}.
  *
  * <p>Thread-safe. Decisions reach Kafka in the order of the calls, so callers must order decisions that depend on each
  * other.
  */
 public final class FilterWriter implements AutoCloseable {
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final TopicCatalogue topics;
     private final ReplyWriter replies;
-    private final KafkaProducer<byte[], byte[]> producer;
+    private final Map<String, Object> settings;
+    private volatile OrderedProducer producer;
 
     /**
      * Keeps replies and status updates in the order of the decisions. Otherwise a decision without writes would
      * overtake an earlier one, and an edge would keep the older area of a moving reference.
      */
-    private final InOrder answers = new InOrder();
+    private volatile InOrder answers = new InOrder();
 
     public FilterWriter(KafkaConnection kafka, TopicCatalogue topics, FilterMetrics metrics) {
         this.topics = topics;
         this.replies = ReplyWriter.start(kafka, topics, metrics);
-        Map<String, Object> settings = kafka.producer("hereabouts-resolver-filters");
+        this.settings = kafka.producer("hereabouts-resolver-filters");
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_REQUEST_BYTES);
         // Keep batches small. A decision starts a batch in many partitions, mostly for a few bytes, and the producer
         // pools the memory of a batch instead of freeing it.
@@ -63,7 +67,14 @@ public final class FilterWriter implements AutoCloseable {
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 20_000);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 20_000);
-        this.producer = new KafkaProducer<>(settings);
+        this.producer = new OrderedProducer(settings);
+    }
+
+    /** Finishes or abandons the writes of the previous ownership epoch, which must have ended. */
+    void beginEpoch() {
+        producer.close(CLOSE_TIMEOUT);
+        producer = new OrderedProducer(settings);
+        answers = new InOrder();
     }
 
     /**
@@ -75,20 +86,12 @@ public final class FilterWriter implements AutoCloseable {
      */
     void perform(Decision decision, OffsetTracker tracker, Consumer<Exception> failed, Consumer<Recipient> unsent) {
         InOrder.Turn turn = answers.next();
-        try {
-            sendAll(
-                    decision.writes().size(),
-                    index -> FilterRecords.toRecord(
-                            topics.filters(), decision.writes().get(index)),
-                    offsets -> turn.run(() -> complete(decision, offsets, tracker, unsent)),
-                    failure -> {
-                        turn.skip();
-                        failed.accept(failure);
-                    });
-        } catch (RuntimeException | Error e) {
-            turn.skip();
-            throw e;
-        }
+        sendAll(
+                decision.writes().size(),
+                index -> FilterRecords.toRecord(
+                        topics.filters(), decision.writes().get(index)),
+                offsets -> turn.run(() -> complete(decision, offsets, tracker, unsent)),
+                failed);
     }
 
     /**
@@ -158,7 +161,13 @@ public final class FilterWriter implements AutoCloseable {
 
     /** Waits until every record sent so far is acknowledged or has failed. Does not wait for replies to edges. */
     public void flush() {
-        producer.flush();
+        try {
+            producer.flush();
+        } catch (InterruptException e) {
+            throw e;
+        } catch (KafkaException e) {
+            // The callback of the failed record has reported the cause.
+        }
     }
 
     private void send(ProducerRecord<byte[], byte[]> record, LongConsumer acknowledged, Consumer<Exception> failed) {
@@ -255,7 +264,7 @@ public final class FilterWriter implements AutoCloseable {
 
     @Override
     public void close() {
-        producer.close(Duration.ofSeconds(2));
+        producer.close(CLOSE_TIMEOUT);
         replies.close();
     }
 }

@@ -7,23 +7,19 @@ import org.jspecify.annotations.Nullable;
 /** Runs short tasks in the order in which their turns were taken, whenever the tasks become ready. Thread-safe. */
 final class InOrder {
 
-    /** A place in the order. All later turns wait until {@link #run} or {@link #skip} has been called. */
+    /** A place in the order. All later turns wait until {@link #run} has been called. */
     final class Turn {
         private @Nullable Runnable task;
 
-        /** Runs the task now, or else on the thread that ends the last earlier turn. Only the first call counts. */
+        /** Runs the task now, or else on the thread that ends the last earlier turn. */
         void run(Runnable ready) {
             synchronized (InOrder.this) {
-                task = task == null ? ready : task;
+                task = ready;
                 for (Turn first = turns.peek(); first != null && first.task != null; first = turns.peek()) {
                     turns.remove();
                     first.task.run();
                 }
             }
-        }
-
-        void skip() {
-            run(() -> {});
         }
     }
 

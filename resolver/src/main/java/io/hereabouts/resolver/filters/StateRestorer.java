@@ -85,6 +85,7 @@ public final class StateRestorer {
     public @Nullable Restored restore(
             KafkaConsumer<?, ?> consumer, PartitionAssignment assignment, Duration lease, BooleanSupplier cancelled) {
         long begin = System.nanoTime();
+        writer.beginEpoch();
         Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(assignment.owned());
         FilterInventory inventory = new FilterInventory(assignment::owns);
         RestoredInterests interests = new RestoredInterests();

@@ -13,10 +13,9 @@ class InOrderTest {
         InOrder order = new InOrder();
         List<String> ran = new ArrayList<>();
         InOrder.Turn slow = order.next();
-        InOrder.Turn failed = order.next();
 
         order.next().run(() -> ran.add("fast"));
-        failed.skip();
+
         assertThat(ran).isEmpty();
 
         slow.run(() -> ran.add("slow"));

@@ -5,6 +5,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.EntityPoints;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.OrderedProducer;
 import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicFollower;
@@ -26,7 +27,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -124,7 +124,7 @@ public final class KafkaPublicationSink implements PublicationSink {
                     "hereabouts-replay-lag",
                     () -> topics.at(generations.now().published())));
             return new KafkaPublicationSink(
-                    started, new KafkaProducer<>(settings), generations, throttle, now, points, inFlight);
+                    started, new OrderedProducer(settings), generations, throttle, now, points, inFlight);
         } catch (TimeoutException | KafkaException e) {
             started.close();
             throw new SinkFailedException(String.valueOf(e.getMessage()), e);
@@ -240,9 +240,8 @@ public final class KafkaPublicationSink implements PublicationSink {
     private void completed(@Nullable Exception e) {
         if (e == null) {
             acknowledged.incrementAndGet();
-        } else if (failure.compareAndSet(null, e)) {
-            // Closing the producer aborts later publications, which must not overtake the failed publication.
-            producer.close(Duration.ZERO);
+        } else {
+            failure.compareAndSet(null, e);
         }
         permits.release();
     }
@@ -253,6 +252,8 @@ public final class KafkaPublicationSink implements PublicationSink {
             producer.flush();
         } catch (InterruptException e) {
             throw interrupted(e);
+        } catch (KafkaException e) {
+            failure.compareAndSet(null, e);
         }
         permits.acquire(inFlight);
         permits.release(inFlight);

@@ -70,6 +70,23 @@ class NewTopicIT {
         }
     }
 
+    /** The same can happen to the first writes of any new producer, such as that of a restarted router. */
+    @Test
+    void shouldKeepTheOrderOfTheFirstWritesOfAnOrderedProducer() throws Exception {
+        TopicSpec topic = topics.deliveriesOf(EdgeId.of("ordered"));
+        try (TopicAdmin admin = new TopicAdmin(KafkaConnection.to(KAFKA.bootstrapServers()), topics)) {
+            admin.create(List.of(topic));
+        }
+        try (KafkaProxy proxy = KafkaProxy.before(KAFKA, broker);
+                var producer = new OrderedProducer(
+                        KafkaConnection.to(proxy.bootstrapServers()).producer("ordered"))) {
+            var unused = send(producer, topic, "first");
+            assertThat(broker.awaitFirst(30)).isTrue();
+            send(producer, topic, "second").get();
+        }
+        assertThat(read(topic)).containsExactly("first", "second");
+    }
+
     @Test
     void shouldLoseNothingOfATopicThatTopicAdminCreated() throws Exception {
         TopicSpec topic = topics.deliveriesOf(EdgeId.of("probed"));
