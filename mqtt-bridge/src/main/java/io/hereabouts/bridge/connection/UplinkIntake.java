@@ -186,7 +186,7 @@ final class UplinkIntake implements PublishIntake {
         }
         Publication publication = publishing.points().locate(key, fieldEdges.unwrap(relayed));
         String user = client.chargedUser();
-        return upload.write(relayed, () -> {
+        return upload.write(relayed, publication.getRetain(), () -> {
             Publication fitting = publishing.retainedIfItFits(user, key, publication);
             CompletableFuture<Void> written = relayed.getWill()
                     ? publishing.writeWill(user, 1, key, fitting)

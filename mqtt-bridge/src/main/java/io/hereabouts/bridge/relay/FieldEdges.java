@@ -105,7 +105,8 @@ public final class FieldEdges {
          * upload, and all earlier uploads of the same epoch. An epoch identifies the uploads that a field edge has
          * numbered since one of its starts.
          */
-        CompletableFuture<Void> write(RelayedPublication relayed, Supplier<CompletableFuture<Void>> write);
+        CompletableFuture<Void> write(
+                RelayedPublication relayed, boolean isRetained, Supplier<CompletableFuture<Void>> write);
     }
 
     /**
@@ -115,8 +116,8 @@ public final class FieldEdges {
      */
     public Upload open(String user) {
         Map<SessionKey, Uploads.Chain> chains = new HashMap<>();
-        return (relayed, write) ->
-                uploads.write(chains, SessionKey.upload(user, relayed.getEpoch()), relayed.getSequence(), write);
+        return (relayed, isRetained, write) -> uploads.write(
+                chains, SessionKey.upload(user, relayed.getEpoch()), relayed.getSequence(), isRetained, write);
     }
 
     /**

@@ -88,11 +88,14 @@ final class Uploads {
      * pass the missing publication.
      *
      * @param ofConnection the state of one connection. Pass an empty map at first, and then always the same map.
+     * @param isRetained true to write the publication again if it has overtaken a failed write. Otherwise the older
+     *     publication would be written last, and stay the retained message.
      */
     synchronized CompletableFuture<Void> write(
             Map<SessionKey, Chain> ofConnection,
             SessionKey epoch,
             long sequence,
+            boolean isRetained,
             Supplier<CompletableFuture<Void>> write) {
         Chain before = ofConnection.get(epoch);
         if (before != null && before.failed) {
@@ -110,7 +113,9 @@ final class Uploads {
         }
         CompletableFuture<Void> earlier = chain.writes.get(sequence);
         CompletableFuture<Void> written = earlier == null || earlier.isCompletedExceptionally() ? write.get() : earlier;
-        chain.writes.put(sequence, written);
+        if (!isRetained) {
+            chain.writes.put(sequence, written);
+        }
         chain.accepted = sequence;
         chain.last = chain.last
                 .thenCompose(done -> written)

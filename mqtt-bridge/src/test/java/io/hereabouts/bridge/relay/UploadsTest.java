@@ -25,10 +25,30 @@ class UploadsTest {
 
     private CompletableFuture<Void> upload(
             Uploads at, Map<SessionKey, Uploads.Chain> connection, SessionKey epoch, long sequence) {
-        return at.write(connection, epoch, sequence, () -> {
-            writes.add(new CompletableFuture<>());
-            return writes.get(writes.size() - 1);
-        });
+        return at.write(connection, epoch, sequence, false, this::write);
+    }
+
+    private CompletableFuture<Void> write() {
+        writes.add(new CompletableFuture<>());
+        return writes.get(writes.size() - 1);
+    }
+
+    @Test
+    void shouldWriteARetainedUploadAgainThatHasOvertakenAFailedOne() {
+        Runnable uploadBoth = () -> {
+            Map<SessionKey, Uploads.Chain> connection = new HashMap<>();
+            for (long sequence = 1; sequence <= 2; sequence++) {
+                var unused = uploads.write(connection, EPOCH, sequence, true, this::write);
+            }
+        };
+        uploadBoth.run();
+        writes.get(1).complete(null);
+        writes.get(0).completeExceptionally(new TimeoutException());
+        writes.clear();
+
+        uploadBoth.run();
+
+        assertThat(writes).hasSize(2);
     }
 
     @Test
@@ -82,9 +102,10 @@ class UploadsTest {
         List<SessionKey> invented = LongStream.range(0, 100_050)
                 .mapToObj(epoch -> SessionKey.upload("intruder", epoch))
                 .toList();
-        var unused = uploads.write(new HashMap<>(), EPOCH, 5, () -> CompletableFuture.completedFuture(null));
-        invented.forEach(epoch -> uploads.write(connection, epoch, 1, () -> CompletableFuture.completedFuture(null))
-                .join());
+        var unused = uploads.write(new HashMap<>(), EPOCH, 5, false, () -> CompletableFuture.completedFuture(null));
+        invented.forEach(
+                epoch -> uploads.write(connection, epoch, 1, false, () -> CompletableFuture.completedFuture(null))
+                        .join());
 
         uploads.store((key, value) -> registry.apply(new ConsumerRecord<>("sessions", 0, 0, key.bytes(), value)));
 
