@@ -1,5 +1,6 @@
 package io.hereabouts.field;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 import io.hereabouts.bridge.Broker;
 import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.config.EdgeConfig;
@@ -108,7 +109,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var journal = new FieldJournal(store, space, edgeConfig, loop, edgeMetrics);
         this.members = new StoredMembers(journal);
         var demands = new Demands(thread, loop.clock(), config.neighborhoods());
-        this.gateways = new Gateways(edgeConfig, loop, JournalThread::ticks, journal, store);
+        this.gateways = new Gateways(edgeConfig, loop, MONOTONIC::millis, journal, store);
         this.uplink = Uplink.of(
                 config.uplink(),
                 config.directory(),

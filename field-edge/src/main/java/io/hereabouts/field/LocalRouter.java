@@ -1,5 +1,7 @@
 package io.hereabouts.field;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -7,7 +9,6 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.Verdict;
-import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.field.journal.ParsedRow;
 import io.hereabouts.field.uplink.Demand;
 import io.hereabouts.field.uplink.Demands;
@@ -47,7 +48,7 @@ final class LocalRouter implements Interests.Requests {
 
     private static final class Request {
         final Interest interest;
-        final long since = JournalThread.ticks();
+        final long since = MONOTONIC.millis();
 
         /** The uplink's answer to the subscription; null while it is pending, and granted if there is no connection. */
         @Nullable
@@ -94,7 +95,7 @@ final class LocalRouter implements Interests.Requests {
                 config.tuning().retry().toMillis(),
                 0);
         members.onChange(() -> loop.execute(this::advance));
-        loop.every(EdgeLoop.TICK, () -> interests.tick(loop.now()));
+        loop.every(EdgeLoop.TICK, () -> interests.tick(MONOTONIC.millis()));
         loop.every(EdgeLoop.TICK, this::advance);
         loop.every(Peers.ROUND, () -> interests.neighborhoods().forEach(this::publishStatus));
         metrics.sampledGauge(loop, "hereabouts.edge.interests", interests::size);
@@ -168,7 +169,7 @@ final class LocalRouter implements Interests.Requests {
         }
         NeighborhoodId neighborhood = request.interest.neighborhood();
         Verdict uplink = request.uplink;
-        long waited = JournalThread.ticks() - request.since;
+        long waited = MONOTONIC.millis() - request.since;
         Optional<StoredMembers.Known> known = members.of(neighborhood);
         if (neighborhood.hasMembers()
                 && uplink != null

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.connection.Connections;
@@ -111,6 +113,7 @@ public final class Broker {
                 config,
                 loop,
                 loop.clock(),
+                MONOTONIC,
                 metrics,
                 store,
                 table,

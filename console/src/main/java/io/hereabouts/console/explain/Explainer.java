@@ -97,7 +97,6 @@ public final class Explainer {
                 world,
                 positions,
                 new DescriptorParser(limits),
-                clock,
                 entity,
                 edge.map(Diagnosis::location).map(GeofenceCodec::readLocation).orElse(null));
 

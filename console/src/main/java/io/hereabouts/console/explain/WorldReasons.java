@@ -1,5 +1,7 @@
 package io.hereabouts.console.explain;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.edgeapi.admin.Step;
 import io.hereabouts.edgeapi.admin.Step.Check;
 import io.hereabouts.edgeapi.admin.Step.Result;
@@ -14,7 +16,6 @@ import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.explaining.Finding;
 import io.hereabouts.world.explaining.Membership;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -39,7 +40,6 @@ final class WorldReasons {
     private final Explainer.World world;
     private final PositionSource positions;
     private final DescriptorParser parser;
-    private final Clock clock;
     private final @Nullable EntityId entity;
     private final @Nullable Location location;
     private final Map<Key, Step> known = new HashMap<>();
@@ -49,13 +49,11 @@ final class WorldReasons {
             Explainer.World world,
             PositionSource positions,
             DescriptorParser parser,
-            Clock clock,
             @Nullable EntityId entity,
             @Nullable Location location) {
         this.world = world;
         this.positions = positions;
         this.parser = parser;
-        this.clock = clock;
         this.entity = entity;
         this.location = location;
     }
@@ -74,7 +72,7 @@ final class WorldReasons {
             return step;
         }
         Key key = new Key(descriptor, step);
-        if (!known.containsKey(key) && (deadline == null || clock.instant().isBefore(deadline))) {
+        if (!known.containsKey(key) && (deadline == null || MONOTONIC.instant().isBefore(deadline))) {
             known.put(key, new Step(step.check(), step.result(), reason(step, descriptor)));
         }
         return known.getOrDefault(key, step);
@@ -82,7 +80,8 @@ final class WorldReasons {
 
     private String reason(Step step, String descriptor) throws InterruptedException {
         Finding finding;
-        deadline = Objects.requireNonNullElseGet(deadline, () -> clock.instant().plus(TIME_LIMIT));
+        deadline = Objects.requireNonNullElseGet(
+                deadline, () -> MONOTONIC.instant().plus(TIME_LIMIT));
         try {
             Membership membership = new Membership(
                     world.open(),

@@ -1,5 +1,7 @@
 package io.hereabouts.field.group;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -135,7 +137,7 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
     }
 
     private void tick() {
-        long now = JournalThread.ticks();
+        long now = MONOTONIC.millis();
         protocol.tick(now);
         peers.entrySet().removeIf(peer -> {
             boolean isGone = now - peer.getValue() > ABSENCE_MILLIS;
@@ -148,9 +150,9 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
     }
 
     private void advance() {
-        if (announcedChanges != demands.ownChanges() || JournalThread.ticks() >= refreshAt) {
+        if (announcedChanges != demands.ownChanges() || MONOTONIC.millis() >= refreshAt) {
             announcedChanges = demands.ownChanges();
-            refreshAt = JournalThread.ticks() + Demands.REFRESH.toMillis();
+            refreshAt = MONOTONIC.millis() + Demands.REFRESH.toMillis();
             protocol.subscribe(
                     self,
                     demands.own().stream().map(Demand::toFilter).collect(Collectors.toCollection(LinkedHashSet::new)));
@@ -252,7 +254,7 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
             thread.execute(() -> {
                 thread.afterSync(processed);
                 if (started) {
-                    if (peers.put(peer, JournalThread.ticks()) == null) {
+                    if (peers.put(peer, MONOTONIC.millis()) == null) {
                         LOG.warn("Found peer {}", peer);
                     }
                     protocol.received(peer, message);
@@ -273,8 +275,8 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
         @Override
         public void rejected(@Nullable SocketAddress from, String what) {
             metrics.rejected.increment();
-            if (JournalThread.ticks() >= logAt) {
-                logAt = JournalThread.ticks() + LOG_PAUSE_MILLIS;
+            if (MONOTONIC.millis() >= logAt) {
+                logAt = MONOTONIC.millis() + LOG_PAUSE_MILLIS;
                 LOG.warn("Ignoring overlay traffic from {}, which has sent {}", from, what);
             }
         }

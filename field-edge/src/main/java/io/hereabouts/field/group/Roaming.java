@@ -1,5 +1,7 @@
 package io.hereabouts.field.group;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -147,7 +149,7 @@ public final class Roaming implements SessionTransfer.Listener {
     @Override
     public void connecting(ClientConnection.Request request) {
         var connect = new Connect(request.identity().user(), request.cleanStart(), request.expirySeconds());
-        perform(request.client(), locations.connecting(request.client(), connect, JournalThread.ticks()));
+        perform(request.client(), locations.connecting(request.client(), connect, MONOTONIC.millis()));
     }
 
     /** Collects the changed clients, because one commit stores many records of the same session. */
@@ -157,7 +159,7 @@ public final class Roaming implements SessionTransfer.Listener {
             loop.execute(() -> {
                 List<String> clients = List.copyOf(changed);
                 changed.clear();
-                clients.forEach(each -> perform(each, locations.changed(each, local(each), JournalThread.ticks())));
+                clients.forEach(each -> perform(each, locations.changed(each, local(each), MONOTONIC.millis())));
             });
         }
         changed.add(client);
@@ -176,7 +178,7 @@ public final class Roaming implements SessionTransfer.Listener {
             metrics.ignored("undecodable");
             return;
         }
-        perform(client, locations.heard(client, session, local(client), JournalThread.ticks()));
+        perform(client, locations.heard(client, session, local(client), MONOTONIC.millis()));
     }
 
     private void poll(String client) {
@@ -296,7 +298,7 @@ public final class Roaming implements SessionTransfer.Listener {
         EdgeLoop.watch(thread.submit(() -> resumption(client, read.arriving().before()))
                 .thenAcceptAsync(
                         found -> {
-                            if (locations.cursorRead(client, read, found.isFinal, JournalThread.ticks())) {
+                            if (locations.cursorRead(client, read, found.isFinal, MONOTONIC.millis())) {
                                 sessions.release(client, found.cursor);
                             }
                         },

@@ -1,5 +1,7 @@
 package io.hereabouts.field.journal;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.runtime.ops.HealthCheck;
 import java.io.File;
 import java.nio.file.Path;
@@ -136,9 +138,9 @@ public final class JournalSpace implements HealthCheck {
             full = Optional.empty();
         }
         // Logging is rate-limited, because a journal at its limit changes between full and not full constantly.
-        if (loggedFull != full.isPresent() && JournalThread.ticks() >= logAt) {
+        if (loggedFull != full.isPresent() && MONOTONIC.millis() >= logAt) {
             loggedFull = full.isPresent();
-            logAt = JournalThread.ticks() + LOG_PAUSE_MILLIS;
+            logAt = MONOTONIC.millis() + LOG_PAUSE_MILLIS;
             LOG.warn("{}", full.map(why -> "Refusing publications: " + why).orElse("Accepting publications again"));
         }
     }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -90,11 +89,6 @@ public final class JournalThread implements Executor, AutoCloseable {
                 afterSync.remove().run();
             }
         }
-    }
-
-    /** Returns the time of a monotonic clock, in milliseconds. Only differences between two results are meaningful. */
-    public static long ticks() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     @Override

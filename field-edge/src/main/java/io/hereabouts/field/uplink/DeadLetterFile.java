@@ -1,8 +1,9 @@
 package io.hereabouts.field.uplink;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
@@ -40,8 +41,8 @@ final class DeadLetterFile {
      * @return false if the file could not be written
      */
     boolean append(Entry entry, String reason) {
-        if (JournalThread.ticks() >= logAt) {
-            logAt = JournalThread.ticks() + LOG_PAUSE_MILLIS;
+        if (MONOTONIC.millis() >= logAt) {
+            logAt = MONOTONIC.millis() + LOG_PAUSE_MILLIS;
             LOG.warn("The uplink has rejected publications, which are saved in {}: {}", file, reason);
         }
         try {

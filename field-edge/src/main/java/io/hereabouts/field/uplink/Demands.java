@@ -1,5 +1,7 @@
 package io.hereabouts.field.uplink;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.subscription.Verdict;
 import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.model.geofence.Region;
@@ -108,14 +110,14 @@ public final class Demands {
     }
 
     public void setPeerDemands(String edge, Set<Demand> demands, long heardAt) {
-        ofPeers.put(edge, new OfPeer(demands, heardAt, JournalThread.ticks()));
+        ofPeers.put(edge, new OfPeer(demands, heardAt, MONOTONIC.millis()));
         changes++;
     }
 
     public void forgetGonePeers() {
         if (ofPeers.values()
                 .removeIf(peer -> clock.millis() - peer.heardAt > GONE.toMillis()
-                        && JournalThread.ticks() - peer.ticks > 2 * REFRESH.toMillis())) {
+                        && MONOTONIC.millis() - peer.ticks > 2 * REFRESH.toMillis())) {
             changes++;
         }
     }

@@ -1,5 +1,7 @@
 package io.hereabouts.field.uplink;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Verdict;
@@ -124,7 +126,7 @@ public final class Uplink implements UplinkConnection.Listener {
         return new Uplink(
                 config.addresses(),
                 MqttUplinkConnection.connector(config, edgeConfig.edge(), thread),
-                JournalThread::ticks,
+                MONOTONIC::millis,
                 connection -> new Session(
                         new Uploader(connection, journal, store, gateways, deadLetters, metrics),
                         new Downloader(

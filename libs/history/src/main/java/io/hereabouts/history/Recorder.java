@@ -1,5 +1,6 @@
 package io.hereabouts.history;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 import static java.util.Objects.requireNonNull;
 
 import io.hereabouts.rules.history.HistoryRule;
@@ -143,12 +144,12 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         List<HistoryRule> wanted =
                 Stream.concat(currentRules().stream(), Stream.of(eventsRule)).toList();
         Instant now = Instant.now();
-        if (wanted.equals(storedRules) && now.isBefore(nextExpiry)) {
+        if (wanted.equals(storedRules) && MONOTONIC.instant().isBefore(nextExpiry)) {
             return;
         }
         database.write(sql -> Recording.replaceAll(sql, wanted));
         storedRules = wanted;
-        nextExpiry = now.plus(EXPIRY_INTERVAL);
+        nextExpiry = MONOTONIC.instant().plus(EXPIRY_INTERVAL);
         Duration keepErasures = config.topics().retention().plusDays(config.keepEventsDays());
         database.write(sql -> Erasures.expire(sql, now.minus(keepErasures)));
         deleteExpired(database, now);

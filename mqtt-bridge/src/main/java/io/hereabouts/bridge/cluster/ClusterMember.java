@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.cluster;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.publish.PublicationWriter;
@@ -97,7 +99,7 @@ public final class ClusterMember {
                 config.edge(),
                 generations.published().number(),
                 new CompactedTopicWriter(producer, config.topics().edges(), loop),
-                loop.clock(),
+                MONOTONIC,
                 run.value());
         fencing.onFenced(loop, lease::lose);
         fencing.onLoopFailure(producer::abandon);
@@ -195,7 +197,7 @@ public final class ClusterMember {
     }
 
     private Optional<String> staleLease() {
-        Optional<Duration> age = lease.age(loop.now());
+        Optional<Duration> age = lease.age(MONOTONIC.millis());
         if (age.isEmpty()) {
             return Optional.of("the edge's lease is not in Kafka yet");
         }

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.cluster;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.runtime.EdgeHealth;
@@ -10,7 +12,6 @@ import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -35,7 +36,6 @@ final class GenerationChange implements AutoCloseable {
     private final PublicationWriter writer;
     private final Interests interests;
     private final Lease lease;
-    private final Clock clock;
 
     private volatile boolean closing;
     private Generations known;
@@ -53,7 +53,6 @@ final class GenerationChange implements AutoCloseable {
         this.writer = writer;
         this.interests = interests;
         this.lease = lease;
-        this.clock = loop.clock();
     }
 
     /** Starts following the Kafka topic {@code generations}; see {@link ClusterMember#followGenerations}. */
@@ -97,7 +96,7 @@ final class GenerationChange implements AutoCloseable {
         }
         loop.execute(() -> {
             known = now;
-            interests.generations(now.all().stream().map(Generation::number).toList(), clock.millis());
+            interests.generations(now.all().stream().map(Generation::number).toList(), MONOTONIC.millis());
         });
         if (switches) {
             LOG.info("Switched publications to {}", published);

@@ -8,8 +8,8 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.Framing;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ final class Lease {
 
     private final byte[] key;
     private final CompactedTopicWriter edges;
-    private final Clock clock;
+    private final InstantSource clock;
     private final String host = hostName();
     private final String run;
     private String http = "";
@@ -43,7 +43,7 @@ final class Lease {
      * @param generation the generation to which the edge publishes, and in which its interests are active
      * @param run identifies this process among all processes that have ever had the edge id
      */
-    Lease(EdgeId edge, int generation, CompactedTopicWriter edges, Clock clock, String run) {
+    Lease(EdgeId edge, int generation, CompactedTopicWriter edges, InstantSource clock, String run) {
         this.key = Keys.lease(edge);
         this.edges = edges;
         this.clock = clock;

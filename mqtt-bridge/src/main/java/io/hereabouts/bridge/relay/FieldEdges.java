@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.relay;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
@@ -73,7 +75,7 @@ public final class FieldEdges {
         loop.every(Peers.ROUND, () -> uploads.store(sessions::store));
         lifecycle.onClose(() -> uploads.store(sessions::store));
         loop.every(EdgeLoop.SWEEP, () -> backlogs.values()
-                .removeIf(each -> loop.now() - each.reportedAt > SILENCE_MILLIS));
+                .removeIf(each -> MONOTONIC.millis() - each.reportedAt > SILENCE_MILLIS));
         metrics.sampledGauge(loop, "hereabouts.edge.field.edges", backlogs::size);
         metrics.sampledGauge(loop, "hereabouts.edge.field.backlog", () -> backlogs.values().stream()
                 .mapToLong(Backlog::publications)
@@ -128,7 +130,7 @@ public final class FieldEdges {
      */
     public void report(String client, FieldReport report, Consumer<Members> answer) {
         loop.execute(() -> {
-            backlogs.put(client, new Backlog(report.getBacklog(), loop.now()));
+            backlogs.put(client, new Backlog(report.getBacklog(), MONOTONIC.millis()));
             table.ofClient(client).stream()
                     .map(Subscription::neighborhood)
                     .filter(NeighborhoodId::hasMembers)
@@ -146,7 +148,7 @@ public final class FieldEdges {
 
     private MemberReader members() {
         if (members == null) {
-            members = new MemberReader(config, loop, generations);
+            members = new MemberReader(config, generations);
             lifecycle.follow(members.follower());
         }
         return members;

@@ -1,8 +1,9 @@
 package io.hereabouts.bridge.relay;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
-import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
@@ -54,7 +55,6 @@ final class MemberReader {
 
     private record Packed(int count, ByteBuffer ids, String digest) {}
 
-    private final EdgeLoop loop;
     private final TopicReader reader;
     private final MembershipCache cache;
     private final BlockingQueue<Question> asked = new LinkedBlockingQueue<>(100_000);
@@ -62,8 +62,7 @@ final class MemberReader {
     private final Map<NeighborhoodId, Long> askedAt = new HashMap<>();
     private final Map<NeighborhoodId, Packed> packed = new HashMap<>();
 
-    MemberReader(EdgeConfig config, EdgeLoop loop, Supplier<Generations> generations) {
-        this.loop = loop;
+    MemberReader(EdgeConfig config, Supplier<Generations> generations) {
         this.reader = TopicReader.open(config.kafka().committedConsumer(config.clientId("members")));
         this.cache = new MembershipCache(reader, config.topics(), generations, /* recentBytes= */ 0);
     }
@@ -85,7 +84,7 @@ final class MemberReader {
             Optional.ofNullable(asked.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS)).ifPresent(open::add);
             asked.drainTo(open);
         }
-        long now = loop.now();
+        long now = MONOTONIC.millis();
         open.forEach(question -> askedAt.put(question.neighborhood(), now));
         askedAt.values().removeIf(at -> now - at > FOLLOW_MILLIS);
         packed.keySet().retainAll(askedAt.keySet());

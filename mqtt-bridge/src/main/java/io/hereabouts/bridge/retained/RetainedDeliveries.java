@@ -257,7 +257,7 @@ final class RetainedDeliveries {
                     live.lastPosition(key, subscription.neighborhood().handle(), start.liveCount);
             // Positions in different partitions of "publications" have no order. A live message from another partition
             // may be newer than the retained message, so the retained message is not sent after it.
-            return last != null && !last.isBefore(retained.position()) && !start.skipped.contains(last, now);
+            return last != null && !last.isBefore(retained.position()) && !start.skipped.contains(last, clock.millis());
         });
         to.removeIf(subscription -> !retained.mayBeIn(subscriptions.areaOf(subscription)));
         if (to.isEmpty()) {

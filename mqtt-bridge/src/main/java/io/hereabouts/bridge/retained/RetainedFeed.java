@@ -6,6 +6,7 @@ import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,6 +59,10 @@ final class RetainedFeed {
     private final RetainedTable table;
     private final Membership members;
     private final long graceMillis;
+
+    /** The clock for the timestamps of messages. All parameters named {@code now} are from a monotonic clock. */
+    private final InstantSource wallClock;
+
     private final Watermarks published = new Watermarks();
     private final Deque<Recent> recent = new ArrayDeque<>();
     private final TopicTree<Deque<RetainedRequest>> recentByFilter = new TopicTree<>();
@@ -82,7 +87,8 @@ final class RetainedFeed {
      * @param graceMillis the longest expected delay between a publication's record in {@code publications} and its
      *     record in {@code retained}
      */
-    RetainedFeed(RetainedTable table, Membership members, long graceMillis) {
+    RetainedFeed(RetainedTable table, Membership members, long graceMillis, InstantSource wallClock) {
+        this.wallClock = wallClock;
         this.table = table;
         this.members = members;
         this.graceMillis = graceMillis;
@@ -106,7 +112,7 @@ final class RetainedFeed {
     void search(RetainedLookup lookup, Predicate<Retained> routed, long now) {
         Map<RetainedRequest, List<Retained>> matches = new HashMap<>();
         if (lookup.resumes()) {
-            lookup.requests().forEach(request -> matches.put(request, matching(request.subscription, now)));
+            lookup.requests().forEach(request -> matches.put(request, matching(request.subscription)));
             lookup.result().complete(new RetainedLookup.Snapshot(matches, published.copy()));
             return;
         }
@@ -119,13 +125,14 @@ final class RetainedFeed {
                 continue;
             }
             List<Retained> first = new ArrayList<>();
-            for (Retained retained : matching(request.subscription, now)) {
+            for (Retained retained : matching(request.subscription)) {
                 total++;
                 // A subscription that replaces another one must not skip live messages that are older than its retained
                 // messages. A recent retained message therefore waits for the routing watermark, so that no older live
                 // message can follow it.
-                boolean mustWait =
-                        request.replaces && retained.ref().appendedAt() > now - graceMillis && !routed.test(retained);
+                boolean mustWait = request.replaces
+                        && retained.ref().appendedAt() > wallClock.millis() - graceMillis
+                        && !routed.test(retained);
                 if (mustWait) {
                     waiting.add(retained, request);
                 } else {
@@ -137,18 +144,18 @@ final class RetainedFeed {
         if (!lookup.result().complete(new RetainedLookup.Snapshot(matches, published.copy()))) {
             matches.keySet().forEach(this::defer);
         }
-        searchDeferred(now);
+        searchDeferred();
     }
 
     private void defer(RetainedRequest request) {
         deferred.put(request.subscription.key(), request);
     }
 
-    private void searchDeferred(long now) {
+    private void searchDeferred() {
         for (var requests = deferred.values().iterator(); requests.hasNext() && waiting.pairs() < MAX_WAITING_PAIRS; ) {
             RetainedRequest request = requests.next();
             requests.remove();
-            for (Retained retained : matching(request.subscription, now)) {
+            for (Retained retained : matching(request.subscription)) {
                 waiting.add(retained, request);
             }
         }
@@ -240,10 +247,10 @@ final class RetainedFeed {
      *
      * @param routed tests whether the routing watermark has passed a message
      */
-    public List<RetainedCandidate> due(Predicate<Retained> routed, long now) {
-        searchDeferred(now);
+    public List<RetainedCandidate> due(Predicate<Retained> routed) {
+        searchDeferred();
         return waiting.removeDue(routed).stream()
-                .filter(candidate -> candidate.retained().expiresAt() > now)
+                .filter(candidate -> candidate.retained().expiresAt() > wallClock.millis())
                 .sorted(Comparator.comparing(RetainedCandidate::retained, BY_POSITION))
                 .toList();
     }
@@ -264,7 +271,7 @@ final class RetainedFeed {
      * Returns the unexpired messages that may match a subscription, in publishing order. Searches by topic filter, or
      * by the members of the neighborhood if there are fewer members than matching topic names.
      */
-    private List<Retained> matching(Subscription subscription, long now) {
+    private List<Retained> matching(Subscription subscription) {
         NeighborhoodId neighborhood = subscription.neighborhood();
         int limit = neighborhood.hasMembers() ? members.count(neighborhood) : Integer.MAX_VALUE;
         Collection<Retained> found = table.matching(subscription.topicFilter(), limit);
@@ -276,7 +283,7 @@ final class RetainedFeed {
             }
         }
         return found.stream()
-                .filter(retained -> retained.expiresAt() > now && isFor(subscription, retained))
+                .filter(retained -> retained.expiresAt() > wallClock.millis() && isFor(subscription, retained))
                 .sorted(BY_POSITION)
                 .toList();
     }

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.retained;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryInterceptor;
 import io.hereabouts.bridge.delivery.FanOut;
@@ -70,7 +72,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         this.writer = new RetainedWriter(publications, config.topics().retained(), table, loop.clock());
         this.reader = RetainedReader.load(lifecycle, config, loop, metrics, admin, table, writer, generations);
         this.deliveries =
-                new RetainedDeliveries(subscriptions, table, outboxes, fanOut, loop, loop.clock(), reader::submit);
+                new RetainedDeliveries(subscriptions, table, outboxes, fanOut, loop, MONOTONIC, reader::submit);
         loop.every(EdgeLoop.SWEEP, deliveries::sweep);
         loop.every(EdgeLoop.SWEEP, () -> reader.follow(interests.neighborhoods()));
         metrics.gauge("hereabouts.edge.retained", table::size);
@@ -119,7 +121,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
 
     @Override
     public @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
-        return deliveries.restrict(routed.position(), now);
+        return deliveries.restrict(routed.position(), MONOTONIC.millis());
     }
 
     @Override

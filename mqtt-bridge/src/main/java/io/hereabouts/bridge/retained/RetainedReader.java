@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.retained;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
@@ -106,8 +108,8 @@ final class RetainedReader {
         this.members = new MembershipCache(reader, config.topics(), generations, RECENT_SLICE_BYTES);
         this.log = new RetainedLog(table, () -> metrics.ignored("undecodable"));
         long graceMillis = config.edgeSettings().publishTimeout().plus(GRACE).toMillis();
-        this.feed = new RetainedFeed(table, members, graceMillis);
-        this.lookups = new RetainedLookups(new Kafka(), table, feed, loop.clock(), graceMillis);
+        this.feed = new RetainedFeed(table, members, graceMillis, loop.clock());
+        this.lookups = new RetainedLookups(new Kafka(), table, feed, MONOTONIC, graceMillis);
         this.partitions = reader.partitionsOf(config.topics().retained());
     }
 
@@ -176,16 +178,16 @@ final class RetainedReader {
         }
         members.followGenerations();
         lookups.advance(routed);
-        long now = loop.now();
+        long now = MONOTONIC.millis();
         feed.tick(now);
         if (now >= sweepAt) {
             sweepAt = now + SWEEP_MILLIS;
-            table.expire(now);
+            table.expire(loop.now());
         }
         if (feed.isWaiting() && now >= candidatesAt) {
             candidatesAt = now + WAITING.toMillis() / 2;
             watermark.refresh(generations.get());
-            deliver(feed.due(routed, now), deliveries);
+            deliver(feed.due(routed), deliveries);
         }
         nextRecords().forEach(record -> apply(record, deliveries));
         log.rewrite(writer);

@@ -77,7 +77,7 @@ public final class EdgeLoop implements Executor, AutoCloseable {
         return clock;
     }
 
-    /** Returns the current time in milliseconds since 1970. */
+    /** Returns the wall clock's time in milliseconds since 1970. For a timeout, use {@code MonotonicClock}. */
     public long now() {
         return clock.millis();
     }

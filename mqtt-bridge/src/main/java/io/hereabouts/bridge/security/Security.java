@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.security;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
@@ -107,7 +109,7 @@ public final class Security {
         var authorized = new AuthorizedInterests(interests);
         // This task withdraws the interests in the security file's neighborhoods. Resources are closed in reverse
         // order, so it runs when the file is no longer watched, and no reload can request them again.
-        lifecycle.onClose(() -> authorized.hold(Set.of(), loop.now()));
+        lifecycle.onClose(() -> authorized.hold(Set.of(), MONOTONIC.millis()));
         this.entities = entities;
         if (entities instanceof AutoCloseable readers) {
             lifecycle.own(readers);
@@ -119,7 +121,7 @@ public final class Security {
         access.ifPresent(file -> lifecycle.afterStart(() -> {
             Runnable follow = () -> {
                 Set<NeighborhoodDescriptor> neighborhoods = file.authorizedNeighborhoods();
-                loop.execute(() -> authorized.hold(neighborhoods, loop.now()));
+                loop.execute(() -> authorized.hold(neighborhoods, MONOTONIC.millis()));
                 entities.follow(
                         neighborhoods.stream().map(NeighborhoodDescriptor::id).collect(Collectors.toSet()));
             };

@@ -70,6 +70,7 @@ final class Connects {
     private final StoredSessions registry;
     private final Subscriptions subscriptions;
     private final InstantSource clock;
+    private final InstantSource monotonic;
     private final long timeoutMillis;
     private final BooleanSupplier kafkaDown;
 
@@ -93,6 +94,7 @@ final class Connects {
             StoredSessions registry,
             Subscriptions subscriptions,
             InstantSource clock,
+            InstantSource monotonic,
             Duration publishTimeout,
             BooleanSupplier kafkaDown) {
         this.claims = claims;
@@ -103,6 +105,7 @@ final class Connects {
         this.registry = registry;
         this.subscriptions = subscriptions;
         this.clock = clock;
+        this.monotonic = monotonic;
         this.timeoutMillis = publishTimeout.toMillis() + HandOver.RELEASE_TIMEOUT_MILLIS;
         this.kafkaDown = kafkaDown;
     }
@@ -118,7 +121,7 @@ final class Connects {
         } else if (kafkaDown.getAsBoolean()) {
             refuseUnavailable(connection, "Kafka does not answer, try again later");
         } else if (!refuseIfWillDoesNotFit(connection)) {
-            pending.put(request.client(), new Pending(connection, clock.millis() + timeoutMillis));
+            pending.put(request.client(), new Pending(connection, monotonic.millis() + timeoutMillis));
         }
     }
 
@@ -266,7 +269,7 @@ final class Connects {
             accept(own, connection);
         } else {
             own.apply(Transition.ACTIVATE);
-            activating.put(own.client, clock.millis() + ACTIVATION_MILLIS);
+            activating.put(own.client, monotonic.millis() + ACTIVATION_MILLIS);
             own.advance();
         }
     }
@@ -285,7 +288,7 @@ final class Connects {
 
     /** Passes on the client ids that have waited long enough for their interests. Advancing them accepts them. */
     void takeActivationTimeouts(Consumer<String> each) {
-        activating.takeDue(clock.millis(), each);
+        activating.takeDue(monotonic.millis(), each);
     }
 
     /**
@@ -294,7 +297,7 @@ final class Connects {
      * @param refused must handle the end of each refused connection
      */
     void refuseOverdue(Consumer<ClientConnection> refused) {
-        long now = clock.millis();
+        long now = monotonic.millis();
         List<ClientConnection> overdue = pending.values().stream()
                 .takeWhile(each -> each.deadline <= now || kafkaDown.getAsBoolean())
                 .map(each -> each.connection)

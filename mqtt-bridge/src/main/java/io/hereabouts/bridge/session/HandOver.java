@@ -45,7 +45,7 @@ final class HandOver {
     private static final long WRITE_TIMEOUT_MILLIS = 60_000;
 
     private final Peers peers;
-    private final InstantSource clock;
+    private final InstantSource monotonic;
     private final EdgeMetrics metrics;
     private final OwnClaims claims;
     private final SessionLifecycle lifecycle;
@@ -63,7 +63,7 @@ final class HandOver {
 
     HandOver(
             Peers peers,
-            InstantSource clock,
+            InstantSource monotonic,
             EdgeMetrics metrics,
             OwnClaims claims,
             SessionLifecycle lifecycle,
@@ -71,7 +71,7 @@ final class HandOver {
             HeldInterests held,
             SessionWriter writer) {
         this.peers = peers;
-        this.clock = clock;
+        this.monotonic = monotonic;
         this.metrics = metrics;
         this.claims = claims;
         this.lifecycle = lifecycle;
@@ -178,7 +178,7 @@ final class HandOver {
                 return;
             }
             own.apply(Transition.CONFIRM);
-            acquiring.put(client, clock.millis() + RELEASE_TIMEOUT_MILLIS);
+            acquiring.put(client, monotonic.millis() + RELEASE_TIMEOUT_MILLIS);
         }
         if (own.state() != SessionState.RELEASING && (stored == null || successor(stored) != null)) {
             lose(own, stored == null);
@@ -204,7 +204,7 @@ final class HandOver {
         if (before != null
                 && cursor != null
                 && isReleasing(before, cursor)
-                && clock.millis() < releaseDeadline(own, cursor)) {
+                && monotonic.millis() < releaseDeadline(own, cursor)) {
             return;
         }
         acquiring.remove(own.client);

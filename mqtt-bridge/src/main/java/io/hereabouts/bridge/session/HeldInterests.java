@@ -20,13 +20,13 @@ import java.util.Objects;
 final class HeldInterests {
 
     private final Peers peers;
-    private final InstantSource clock;
+    private final InstantSource monotonic;
     private final Subscriptions subscriptions;
     private final Map<String, List<Subscription>> byClient = new HashMap<>();
 
-    HeldInterests(Peers peers, InstantSource clock, Subscriptions subscriptions) {
+    HeldInterests(Peers peers, InstantSource monotonic, Subscriptions subscriptions) {
         this.peers = peers;
-        this.clock = clock;
+        this.monotonic = monotonic;
         this.subscriptions = subscriptions;
     }
 
@@ -37,7 +37,7 @@ final class HeldInterests {
 
     /** Keeps the interests of these subscriptions active, in place of any that were kept for the client before. */
     private void hold(String client, List<Subscription> held) {
-        held.forEach(subscription -> subscriptions.acquire(subscription, clock.millis()));
+        held.forEach(subscription -> subscriptions.acquire(subscription, monotonic.millis()));
         release(client);
         byClient.put(client, held);
         update(client);

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.session;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.ClientTable;
@@ -233,6 +235,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
     private boolean isInGracePeriod(String client) {
         long reloadMillis = config.security().orElseThrow().reload().toMillis();
-        return loop.now() - outdatedSince.computeIfAbsent(client, first -> loop.now()) < GRACE_RELOADS * reloadMillis;
+        return MONOTONIC.millis() - outdatedSince.computeIfAbsent(client, first -> MONOTONIC.millis())
+                < GRACE_RELOADS * reloadMillis;
     }
 }

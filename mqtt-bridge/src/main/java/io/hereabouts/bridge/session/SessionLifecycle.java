@@ -62,6 +62,7 @@ final class SessionLifecycle {
     private final Peers peers;
     private final Executor loop;
     private final InstantSource clock;
+    private final InstantSource monotonic;
     private final EdgeMetrics metrics;
     private final ClientTable table;
     private final Subscriptions subscriptions;
@@ -82,6 +83,7 @@ final class SessionLifecycle {
             Peers peers,
             Executor loop,
             InstantSource clock,
+            InstantSource monotonic,
             EdgeMetrics metrics,
             ClientTable table,
             Subscriptions subscriptions,
@@ -94,6 +96,7 @@ final class SessionLifecycle {
         this.peers = peers;
         this.loop = loop;
         this.clock = clock;
+        this.monotonic = monotonic;
         this.metrics = metrics;
         this.table = table;
         this.subscriptions = subscriptions;
@@ -163,7 +166,7 @@ final class SessionLifecycle {
             session.disconnectedAt = disconnectedAt;
             expiries.put(own, session.expiresAt());
             own.apply(Transition.RESTORE);
-            restoreSubscriptions(stored, now);
+            restoreSubscriptions(stored, monotonic.millis());
             Optional.ofNullable(cursor.getEvents()).ifPresent(state -> restoreEvents(stored, state));
             deliveries.resume(outbox);
             listeners.forEach(listener -> listener.restored(own.client));

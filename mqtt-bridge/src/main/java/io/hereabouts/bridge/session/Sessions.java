@@ -41,12 +41,15 @@ public final class Sessions {
      * Wires the parts, each after the parts that it calls.
      *
      * @param loop runs tasks on the edge loop
+     * @param clock the wall clock, for the times that are stored with sessions
+     * @param monotonic the clock for timeouts
      * @param listeners are notified in this order
      */
     public Sessions(
             EdgeConfig config,
             Executor loop,
             InstantSource clock,
+            InstantSource monotonic,
             EdgeMetrics metrics,
             SessionStore store,
             ClientTable table,
@@ -63,7 +66,7 @@ public final class Sessions {
         this.deliveries = deliveries;
         this.claims = new OwnClaims(peers, store.run(), clock);
         this.wills = new Wills(willPublisher, metrics);
-        var held = new HeldInterests(peers, clock, subscriptions);
+        var held = new HeldInterests(peers, monotonic, subscriptions);
         var orphans = new OrphanedPages(peers.self(), store.run(), outboxes.orphans());
         var checkpoints = new Checkpoints(peers, store.run(), deliveries, outboxes, shared);
         var encoder = new SessionEncoder(table, subscriptions, deliveries, events, wills, registry);
@@ -73,6 +76,7 @@ public final class Sessions {
                 peers,
                 loop,
                 clock,
+                monotonic,
                 metrics,
                 table,
                 subscriptions,
@@ -82,10 +86,20 @@ public final class Sessions {
                 wills,
                 lookup,
                 writer);
-        var handOver = new HandOver(peers, clock, metrics, claims, lifecycle, wills, held, writer);
+        var handOver = new HandOver(peers, monotonic, metrics, claims, lifecycle, wills, held, writer);
         Duration timeout = config.edgeSettings().publishTimeout();
         var connects = new Connects(
-                claims, handOver, lifecycle, wills, writer, registry, subscriptions, clock, timeout, store::isDown);
+                claims,
+                handOver,
+                lifecycle,
+                wills,
+                writer,
+                registry,
+                subscriptions,
+                clock,
+                monotonic,
+                timeout,
+                store::isDown);
         this.transfer = new SessionTransfer(registry, claims, writer, subscriptions.table(), deliveries, events);
         this.coordinator =
                 new SessionCoordinator(claims, lifecycle, handOver, connects, transfer, orphans, table, metrics);

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -59,7 +61,7 @@ public final class InterestStore {
                 new SecureRandom().nextLong() >>> 2);
         WithdrawnInterestReader withdrawn = WithdrawnInterestReader.follow(lifecycle, config);
 
-        loop.every(EdgeLoop.TICK, () -> interests.tick(loop.now()));
+        loop.every(EdgeLoop.TICK, () -> interests.tick(MONOTONIC.millis()));
         loop.every(config.tuning().reconcile(), () -> renew(withdrawn.stillWithdrawn()));
         metrics.sampledGauge(loop, "hereabouts.edge.interests", interests::size);
         metrics.sampledGauge(loop, "hereabouts.edge.interests.waiting", interests::waiting);
@@ -98,7 +100,7 @@ public final class InterestStore {
 
     private void renew(Set<Interest> withdrawn) {
         for (Interest interest : withdrawn) {
-            if (!fencing.isFenced() && interests.renew(interest, loop.now())) {
+            if (!fencing.isFenced() && interests.renew(interest, MONOTONIC.millis())) {
                 metrics.reconciled("withdrawn");
                 LOG.warn("Another process withdrew interest {}; requesting it again", interest);
             }

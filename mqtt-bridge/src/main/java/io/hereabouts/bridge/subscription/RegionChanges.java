@@ -32,7 +32,7 @@ final class RegionChanges {
     private final Activations activations;
     private final SubscriptionService.Storage sessions;
     private final Executor loop;
-    private final InstantSource clock;
+    private final InstantSource monotonic;
     private final long timeoutMillis;
     private final Map<Subscription.Key, CompletableFuture<Void>> underWay = new HashMap<>();
     private final Set<Subscription.Key> failed = new HashSet<>();
@@ -45,13 +45,13 @@ final class RegionChanges {
             Activations activations,
             SubscriptionService.Storage sessions,
             Executor loop,
-            InstantSource clock,
+            InstantSource monotonic,
             Duration timeout) {
         this.subscriptions = subscriptions;
         this.activations = activations;
         this.sessions = sessions;
         this.loop = loop;
-        this.clock = clock;
+        this.monotonic = monotonic;
         this.timeoutMillis = timeout.toMillis();
     }
 
@@ -87,7 +87,7 @@ final class RegionChanges {
         CompletableFuture<Void> change = new CompletableFuture<>();
         underWay.put(served.key(), change);
         PendingSubscription pending =
-                activations.begin(served, clock.millis(), timeoutMillis, new PendingSubscription.Outcome() {
+                activations.begin(served, monotonic.millis(), timeoutMillis, new PendingSubscription.Outcome() {
                     @Override
                     public void ready() {
                         active.complete(null);
@@ -119,7 +119,7 @@ final class RegionChanges {
             activations.abort(pending, "the subscription was replaced or removed");
             return;
         }
-        subscriptions.acquire(before, clock.millis());
+        subscriptions.acquire(before, monotonic.millis());
         activations.commit(pending);
         EdgeLoop.watch(sessions.store(before.client()).thenRun(() -> subscriptions.release(before)));
     }

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.location.LastLocation;
@@ -111,9 +113,9 @@ public final class SubscriptionService {
                 activations,
                 sessions,
                 loop,
-                loop.clock(),
+                MONOTONIC,
                 config.edgeSettings().publishTimeout().dividedBy(2));
-        loop.every(EdgeLoop.TICK, () -> activations.tick(loop.now()));
+        loop.every(EdgeLoop.TICK, () -> activations.tick(MONOTONIC.millis()));
         loop.every(EdgeLoop.TICK, () -> locations.expire(loop.now()).forEach(table::moved));
         loop.every(Peers.ROUND, this::storeLocations);
         loop.every(EdgeLoop.SWEEP, regions::retry);
@@ -159,13 +161,13 @@ public final class SubscriptionService {
                     .locationMaxAge()
                     .map(age -> age.toMillis() / 2)
                     .orElse(Long.MAX_VALUE);
-            unstoredLocations.put(client, loop.now() + Math.min(LOCATION_STORE_MILLIS, halfAge));
+            unstoredLocations.put(client, MONOTONIC.millis() + Math.min(LOCATION_STORE_MILLIS, halfAge));
         }
         return active;
     }
 
     private void storeLocations() {
-        unstoredLocations.takeDue(loop.now(), client -> {
+        unstoredLocations.takeDue(MONOTONIC.millis(), client -> {
             var unused = sessions.store(client);
         });
     }
@@ -192,7 +194,7 @@ public final class SubscriptionService {
     }
 
     private void followReferences() {
-        for (Subscription served : activations.following().outdated(loop.now())) {
+        for (Subscription served : activations.following().outdated(MONOTONIC.millis())) {
             if (startingToFollow.add(served.key())) {
                 EdgeLoop.watch(replace(served, served.constraint().followingReferences())
                         .thenRun(() -> startingToFollow.remove(served.key())));
@@ -268,7 +270,7 @@ public final class SubscriptionService {
             }
         };
         long timeout = config.edgeSettings().subscribeTimeout().toMillis();
-        return new Attempt(activations.begin(wanted, loop.now(), timeout, outcome), verdict);
+        return new Attempt(activations.begin(wanted, MONOTONIC.millis(), timeout, outcome), verdict);
     }
 
     /**
@@ -371,7 +373,8 @@ public final class SubscriptionService {
     public void suspend(Subscription served) {
         loop.assertInLoop();
         subscriptions.restore(
-                served.with(new Constraint.Suspended(((Constraint.Named) served.constraint()).id())), loop.now());
+                served.with(new Constraint.Suspended(((Constraint.Named) served.constraint()).id())),
+                MONOTONIC.millis());
         var unused = sessions.store(served.client());
     }
 

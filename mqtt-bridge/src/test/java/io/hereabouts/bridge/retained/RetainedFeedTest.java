@@ -11,6 +11,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +48,8 @@ class RetainedFeedTest {
                     return members.getOrDefault(neighborhood, Set.of());
                 }
             },
-            GRACE);
+            GRACE,
+            () -> Instant.ofEpochMilli(500));
 
     private static Subscription.Options options() {
         return new Subscription.Options(1, false, false, 0, null);
@@ -87,7 +89,7 @@ class RetainedFeedTest {
     }
 
     private List<String> due(long upTo) {
-        return feed.due(r -> r.position().offset() <= upTo, 500).stream()
+        return feed.due(r -> r.position().offset() <= upTo).stream()
                 .map(h -> h.retained().position().offset() + " "
                         + h.requests().stream()
                                 .map(request -> request.subscription.client())
@@ -165,7 +167,7 @@ class RetainedFeedTest {
         due(9);
         members.put(HERE, Set.of("in", "new"));
         feed.entered(HERE, Set.of("new", "other"), 0);
-        List<RetainedCandidate> due = feed.due(r -> true, 0);
+        List<RetainedCandidate> due = feed.due(r -> true);
         assertThat(due).singleElement().satisfies(h -> {
             assertThat(h.requests()).isEmpty();
             assertThat(h.neighborhoods()).as("those after it see it there").containsExactly(Map.entry(HERE, 1L));
@@ -204,7 +206,7 @@ class RetainedFeedTest {
         IntStream.range(0, 2 * clients).forEach(i -> subscribed(subscription("c" + i, "a/+")));
 
         for (int half = 0; half < 2; half++) {
-            assertThat(feed.due(retained -> true, 0))
+            assertThat(feed.due(retained -> true))
                     .hasSize(messages)
                     .allMatch(candidate -> candidate.requests().size() == clients);
         }
@@ -217,7 +219,7 @@ class RetainedFeedTest {
         subscribed(S);
         List<Retained> tested = new ArrayList<>();
 
-        assertThat(feed.due(each -> tested.add(each) && each.position().offset() < 3, 0))
+        assertThat(feed.due(each -> tested.add(each) && each.position().offset() < 3))
                 .hasSize(3);
 
         assertThat(tested.size()).isLessThan(10);

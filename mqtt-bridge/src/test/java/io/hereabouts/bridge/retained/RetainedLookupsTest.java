@@ -108,7 +108,7 @@ class RetainedLookupsTest {
     private final Log filters = new Log();
     private final ScriptedSource source = new ScriptedSource();
     private final RetainedTable table = new RetainedTable(1_000_000);
-    private final RetainedFeed feed = new RetainedFeed(table, source, GRACE);
+    private final RetainedFeed feed = new RetainedFeed(table, source, GRACE, () -> Instant.ofEpochMilli(this.now));
     private final RetainedLookups lookups =
             new RetainedLookups(source, table, feed, () -> Instant.ofEpochMilli(now), GRACE);
 
@@ -204,9 +204,7 @@ class RetainedLookupsTest {
         retainAndRead("car");
         read(filters);
 
-        assertThat(feed.due(each -> true, now))
-                .flatMap(RetainedCandidate::requests)
-                .isEqualTo(recent.requests());
+        assertThat(feed.due(each -> true)).flatMap(RetainedCandidate::requests).isEqualTo(recent.requests());
     }
 
     @Test
@@ -347,7 +345,7 @@ class RetainedLookupsTest {
      * Returns the entities whose retained messages go to all subscriptions of a neighborhood that they have entered.
      */
     private List<String> sentOnEntry() {
-        return feed.due(each -> true, now).stream()
+        return feed.due(each -> true).stream()
                 .filter(candidate -> !candidate.neighborhoods().isEmpty())
                 .map(candidate -> candidate.retained().key().entity())
                 .toList();

@@ -133,6 +133,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
                 config,
                 loop::add,
                 kafka,
+                kafka,
                 metrics,
                 this,
                 table,

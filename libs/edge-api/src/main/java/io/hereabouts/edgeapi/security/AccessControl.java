@@ -1,5 +1,7 @@
 package io.hereabouts.edgeapi.security;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import com.google.common.net.InetAddresses;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
@@ -51,14 +53,20 @@ public final class AccessControl implements AutoCloseable {
             Executors.newScheduledThreadPool(2, DaemonThreads.named("hereabouts-access-timer"));
 
     private final InstantSource clock;
+    private final InstantSource monotonic;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong version = new AtomicLong();
     private volatile Set<String> tokenKeys = Set.of();
 
-    private AccessControl(
-            SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
+    AccessControl(
+            SecuritySettings settings,
+            DescriptorParser descriptors,
+            InstantSource clock,
+            InstantSource monotonic,
+            Consumer<String> counter) {
         this.settings = settings;
         this.clock = clock;
+        this.monotonic = monotonic;
         this.file = watch(settings.file(), settings.reload(), descriptors, clock, counter);
         file.onChange(this::notifyListeners);
         // The token keys are fetched now, because they are needed to authorize the wills of restored sessions.
@@ -113,7 +121,7 @@ public final class AccessControl implements AutoCloseable {
      */
     public static AccessControl open(
             SecuritySettings settings, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
-        return new AccessControl(settings, descriptors, clock, counter);
+        return new AccessControl(settings, descriptors, clock, MONOTONIC, counter);
     }
 
     /** Returns whether the common name of a client certificate counts as the client's user name. */
@@ -123,7 +131,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** Returns whether logins from this IP address are currently refused, because too many of them have failed. */
     public boolean isRateLimited(String address) {
-        return failures.isLimited(networkOf(address), clock.millis());
+        return failures.isLimited(networkOf(address), monotonic.millis());
     }
 
     /**
@@ -247,12 +255,12 @@ public final class AccessControl implements AutoCloseable {
         return Authentication.check(file.content(), token);
     }
 
-    long millis() {
-        return clock.millis();
+    long monotonicMillis() {
+        return monotonic.millis();
     }
 
     void countFailure(String address) {
-        failures.failed(networkOf(address), clock.millis());
+        failures.failed(networkOf(address), monotonic.millis());
     }
 
     /** Returns the key under which logins are limited. In IPv6, one host can use all addresses of a /64 network. */

@@ -176,7 +176,8 @@ public final class HttpAuthenticator {
             return caller(file, admission(file.checkNow(credentials), credentials, address));
         }
         boolean isLimited = mayBeGuess && file.isRateLimited(address);
-        Optional<Admission> known = verifiedPassword(credentials.user().orElse(""), digest, isLimited, file.millis())
+        Optional<Admission> known = verifiedPassword(
+                        credentials.user().orElse(""), digest, isLimited, file.monotonicMillis())
                 .filter(admission -> file.reauthorize(admission).isPresent());
         if (known.isPresent()) {
             return caller(file, known.get());

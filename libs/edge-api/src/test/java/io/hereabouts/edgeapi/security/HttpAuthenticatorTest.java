@@ -28,6 +28,7 @@ class HttpAuthenticatorTest {
     private static final String ANN = basic("ann", "secret");
 
     private volatile Instant now = Instant.now();
+    private volatile Instant monotonic = Instant.EPOCH;
     private final Tokens issuer = new Tokens();
     private final String carol = "Bearer " + issuer.token("carol", now.plusSeconds(600), "reader");
     private AccessControl access;
@@ -47,10 +48,11 @@ class HttpAuthenticatorTest {
                                 Tokens.ISSUER,
                                 Tokens.AUDIENCE,
                                 BcryptFunction.getInstance(4).hash("secret").getResult()));
-        access = AccessControl.open(
+        access = new AccessControl(
                 new SecuritySettings(file, Duration.ofHours(1), false),
                 new DescriptorParser(DescriptorLimits.DEFAULT),
                 () -> now,
+                () -> monotonic,
                 reload -> {});
         authenticator = new HttpAuthenticator(Optional.of(access), new Audit(() -> now));
         assertThat(status(ANN)).isEqualTo(200);
@@ -70,7 +72,19 @@ class HttpAuthenticatorTest {
         assertThat(status(carol)).isEqualTo(200);
 
         now = now.plusSeconds(700);
+        monotonic = monotonic.plusSeconds(700);
         assertThat(status(carol)).isEqualTo(401);
+    }
+
+    @Test
+    void shouldNeitherBeginNorEndALockOutWhenTheWallClockIsStepped() {
+        access.countFailure("home");
+
+        now = now.minusSeconds(3_600);
+        assertThat(access.isRateLimited("home")).isFalse();
+
+        now = now.plusSeconds(7_200);
+        assertThat(access.isRateLimited("proxy")).isTrue();
     }
 
     @Test
