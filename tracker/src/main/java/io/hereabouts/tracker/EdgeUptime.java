@@ -26,6 +26,7 @@ final class EdgeUptime {
 
     private final Map<EdgeId, Lease> lastHeartbeats = new HashMap<>();
     private Uptime current = Uptime.NONE;
+    private long lastAppendedAt = Long.MAX_VALUE;
 
     Uptime current() {
         return current;
@@ -33,13 +34,17 @@ final class EdgeUptime {
 
     /** Applies a heartbeat. Heartbeats must be passed in their order in the Kafka topic {@code edges}. */
     void onHeartbeat(EdgeId edge, Lease lease) {
+        lastAppendedAt = lease.appendedAt();
+        discardFuture();
         // An edge acquires its lease early in its startup, but advertises an address only once it accepts clients.
         // It writes its last heartbeat after it has closed their connections.
         if (lease.http().isEmpty() || lease.stopped()) {
             return;
         }
         long now = lease.appendedAt();
-        lastHeartbeats.values().removeIf(last -> now - last.appendedAt() > MAX_HEARTBEAT_GAP);
+        lastHeartbeats
+                .values()
+                .removeIf(last -> now - last.appendedAt() > MAX_HEARTBEAT_GAP || now < last.appendedAt());
         Lease before = lastHeartbeats.put(edge, lease);
         if (before != null && before.run().equals(lease.run())) {
             current = current.plus(before.appendedAt(), now);
@@ -49,12 +54,19 @@ final class EdgeUptime {
     /** Adds the periods of a checkpoint, whose heartbeats may have been deleted by compaction. */
     void restore(List<UptimePeriod> checkpoint) {
         checkpoint.forEach(period -> current = current.plus(period.getSince(), period.getUntil()));
+        discardFuture();
     }
 
-    /** Returns whether the current uptime is at least a minute ahead of the periods of the last checkpoint. */
+    private void discardFuture() {
+        if (ClockSetBack.isBetween(current.until(), lastAppendedAt)) {
+            current = current.setBackTo(lastAppendedAt);
+        }
+    }
+
+    /** Returns whether the current uptime ends at least a minute before or after the last checkpoint. */
     boolean isCheckpointDue(List<UptimePeriod> checkpoint) {
         long until =
                 checkpoint.isEmpty() ? 0 : checkpoint.get(checkpoint.size() - 1).getUntil();
-        return current.until() - until >= CHECKPOINT_INTERVAL;
+        return Math.abs(current.until() - until) >= CHECKPOINT_INTERVAL;
     }
 }

@@ -160,6 +160,9 @@ final class MovingEntities {
             throws UndecodableException {
         byte[] key = record.key();
         long time = record.timestamp();
+        if (time < horizon && ClockSetBack.isBetween(completeUntil, time)) {
+            setBackTo(time);
+        }
         newest = Math.max(newest, time);
         if (key == null || key.length == 0 || record.value() == null) {
             return false;
@@ -196,6 +199,15 @@ final class MovingEntities {
             trim();
         }
         return true;
+    }
+
+    /** Follows Kafka's clock back, because the tasks would ignore every fix before the horizon. */
+    private synchronized void setBackTo(long time) {
+        horizon = time - TIMER_LAG;
+        newest = time;
+        completeUntil = time;
+        overdue = 0;
+        requested.set(time);
     }
 
     private boolean includes(String entity) {

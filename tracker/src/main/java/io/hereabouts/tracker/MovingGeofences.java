@@ -104,6 +104,10 @@ final class MovingGeofences {
     /** Moves or adds the geofence of an entity, unless its fix is late. Returns whether there is one more position. */
     boolean move(Fix fix, long appendedAt) {
         Trail trail = trails.get(fix.thing());
+        if (trail != null && ClockSetBack.isBetween(trail.last().since(), appendedAt)) {
+            trails.remove(fix.thing());
+            trail = null;
+        }
         Position before = trail == null ? null : trail.last();
         LastFix last = before == null ? LastFix.NONE : new LastFix(before.lon(), before.lat(), before.time());
         if (last.isNewerThan(fix)) {

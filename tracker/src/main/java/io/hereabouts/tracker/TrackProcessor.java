@@ -120,6 +120,11 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private long sweptEpoch;
     private long sweptAt;
 
+    /** The last timestamp that has shown that Kafka's clock was set back. */
+    private long setBackTo = Long.MAX_VALUE;
+
+    private long setBackSeenAt;
+
     @SuppressWarnings("NullAway.Init") // Kafka Streams calls init first.
     TrackProcessor(
             TrackerConfig config,
@@ -163,6 +168,10 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     @Override
     public void process(Record<byte[], byte[]> record) {
         commits.recordRead(context(), record.timestamp());
+        if (ClockSetBack.isBetween(clock.processedUntil(context().taskId().partition()), record.timestamp())) {
+            setBackTo = record.timestamp();
+            setBackSeenAt = context().currentSystemTimeMs();
+        }
         if (!Keys.isProbe(record.key())) {
             metrics.publication(track(record));
         }
@@ -265,7 +274,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
      */
     private Optional<Outcome> apply(
             Report report, @Nullable TrackedEntity stored, BiConsumer<EntityTrack, Report> change) {
-        EntityTrack track = load(report.entity(), stored);
+        EntityTrack track =
+                load(report.entity(), stored == null ? null : ClockSetBack.stateBefore(report.appendedAt(), stored));
         // During a backlog, no punctuation has fired the dwell timers that were due before this publication. They are
         // fired first, so that dwell precedes exit.
         Uptime before = clock.latest().before(report.appendedAt());
@@ -367,8 +377,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
                 .orElseThrow();
         moving.onProcessed(clock.latest().before(everywhere));
         // The timers also wait for the positions, because a moving geofence is stale only if it has not reported.
-        Uptime processed = clock.latest()
-                .before(moving.request(clock.processedUntil(context().taskId().partition())));
+        Uptime processed = clock.latest().before(moving.request(timersUntil()));
         long nanos = PUNCTUATION_NANOS / quota.tasks();
         store.continueForgetting(System.nanoTime() + nanos);
         sweep(processed, System.nanoTime() + nanos);
@@ -376,6 +385,16 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             members.resume(rules.get().members().values(), this::watch, System.nanoTime() + nanos);
         }
         fireTimers(processed, System.nanoTime() + nanos);
+    }
+
+    /**
+     * Returns the time up to which this task's timers may fire. If Kafka's clock is set back, the {@link TimerClock}
+     * follows only with the next heartbeat. Until then, every entity that publishes would seem to be silent.
+     */
+    private long timersUntil() {
+        long until = clock.processedUntil(context().taskId().partition());
+        boolean awaitsHeartbeat = context().currentSystemTimeMs() - setBackSeenAt < 2 * EdgeUptime.MAX_HEARTBEAT_GAP;
+        return awaitsHeartbeat ? Math.min(until, setBackTo) : until;
     }
 
     /** Starts the timers of a member that has no state. Returns false if the quota has no room for it yet. */

@@ -75,6 +75,17 @@ record Uptime(List<UptimePeriod> periods, long until) {
         return appendedAt - until > EdgeUptime.MAX_HEARTBEAT_GAP ? this : new Uptime(periods, appendedAt);
     }
 
+    /** Returns this uptime without the time from {@code now} on, after the clock has been set back. */
+    Uptime setBackTo(long now) {
+        Uptime past = NONE;
+        for (UptimePeriod period : periods) {
+            if (period.getSince() < now) {
+                past = past.plus(period.getSince(), Math.min(period.getUntil(), now));
+            }
+        }
+        return past;
+    }
+
     /** Returns the same periods, in which no timer fires after the given time. */
     Uptime before(long time) {
         return new Uptime(periods, Math.min(until, time));

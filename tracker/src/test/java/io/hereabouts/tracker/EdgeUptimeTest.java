@@ -35,6 +35,19 @@ class EdgeUptimeTest {
     }
 
     @Test
+    void shouldDiscardTheUptimeInTheFutureWhenTheClockIsSetBack() {
+        heartbeats("east", "first", 100, 110, 120, 3_700, 3_710);
+        List<UptimePeriod> checkpoint = uptime.current().periods();
+
+        heartbeats("east", "first", 200, 210);
+        assertThat(periods()).containsExactly("100-120", "200-210");
+
+        uptime.restore(checkpoint);
+        assertThat(uptime.current().until()).isEqualTo(210_000);
+        assertThat(uptime.isCheckpointDue(checkpoint)).isTrue();
+    }
+
+    @Test
     void shouldAskForACheckpointOnceAMinute() {
         assertThat(uptime.isCheckpointDue(List.of())).isFalse();
         heartbeats("east", "first", 100, 110);

@@ -100,6 +100,16 @@ class MovingGeofencesTest {
     }
 
     @Test
+    void shouldFollowTheGeofencesAfterTheClockWasSetBack() throws Exception {
+        move("truck/1", 500);
+        tracker.resolver.rules().moving().trim();
+
+        tracker.setClockBack(Duration.ofHours(1));
+
+        parkWorkerAtTruck();
+    }
+
+    @Test
     void shouldTestEachFixAgainstTheLastPositionsButNotAgainstItsOwn() throws Exception {
         move("truck/1", 0);
         move("truck/1", 10);

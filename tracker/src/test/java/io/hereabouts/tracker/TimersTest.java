@@ -85,6 +85,42 @@ class TimersTest {
     }
 
     @Test
+    void shouldReportSilenceNeitherEarlyNorLateAfterTheClockWasSetBack() throws Exception {
+        tracker.publish("van/7", tracker.message("fleet/door", "open"));
+        tracker.setClockBack(ofHours(1));
+        publishAtTheSite();
+
+        tracker.passWithoutHeartbeat(ofSeconds(9));
+        assertThat(tracker.eventTopics()).isEmpty();
+        publishAtTheSite();
+
+        assertComesAfter(300, "vans/silent");
+    }
+
+    @Test
+    void shouldNotTakeMessagesForLateAfterTheClockWasSetBack() throws Exception {
+        tracker.useRules(
+                """
+                collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50}}
+                alarms: {hot: {topic: 'fleet/#', raise: 'payload.celsius > 8'}}
+                """);
+        publishAtTheSite();
+        tracker.publish("van/7", tracker.message("fleet/cargo", "{\"celsius\": 4}"));
+        assertThat(tracker.eventTopics()).containsExactly("sites/enter/site/12");
+
+        tracker.setClockBack(ofSeconds(100));
+        long now = tracker.now();
+        tracker.publish("van/7", tracker.fix(13.5, 52.5));
+        tracker.publish("van/7", tracker.message("fleet/cargo", "{\"celsius\": 9}"));
+
+        assertThat(tracker.eventTopics()).containsExactly("sites/exit/site/12", "hot/raised");
+        assertThat(tracker.states()).hasEntrySatisfying("van/7", state -> {
+            assertThat(state.getFix().getLon()).isEqualTo(13.5);
+            assertThat(state.getPayloads()).hasSize(2).allMatch(payload -> payload.getTime() == now);
+        });
+    }
+
+    @Test
     void shouldPauseATimerDuringAnOutage() throws Exception {
         publishAtTheSite();
         tracker.pass(ofSeconds(100));

@@ -227,6 +227,9 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
 
     /** Advances the time while edges run, but the tracker does not read their publications. */
     void passWithBacklog(Duration time) {
+        if (ClockSetBack.isBetween(latest.until(), now)) {
+            latest = latest.setBackTo(now);
+        }
         latest = latest.plus(now, now + time.toMillis());
         passWithoutHeartbeat(time);
     }
@@ -236,6 +239,11 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
         now += time.toMillis();
         readPositions();
         driver.advanceWallClockTime(time);
+    }
+
+    /** Sets Kafka's clock back. The timers learn of it only when time passes with heartbeats. */
+    void setClockBack(Duration step) {
+        now -= step.toMillis();
     }
 
     /** Advances the time while no edge runs. */

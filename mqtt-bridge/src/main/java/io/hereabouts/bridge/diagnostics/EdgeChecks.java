@@ -112,7 +112,7 @@ final class EdgeChecks {
             return Step.withheld(Check.EVENTS, "events in an area of the world", missing.get());
         }
         Location location = Objects.requireNonNull(probe.location());
-        Fix fix = new Fix(Objects.toString(probe.entity(), ""), location, 0, now, now, /* isLive= */ true, 0);
+        Fix fix = new Fix(Objects.toString(probe.entity(), ""), location, 0, now, now, /* isLive= */ true, 0, now);
         Events.Preview preview = events.preview(subscription, fix);
         if (!preview.events().isEmpty()) {
             String detected = preview.events().stream().map(Event::toString).collect(Collectors.joining(", "));

@@ -168,7 +168,8 @@ public final class Events implements SubscriptionTable.DetectionListener {
                 fix.time(),
                 fix.arrival(),
                 fix.isLive(),
-                fix.offset());
+                fix.offset(),
+                fix.appendedAt());
     }
 
     private void account(long change) {

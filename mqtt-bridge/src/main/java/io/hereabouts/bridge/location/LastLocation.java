@@ -22,6 +22,7 @@ public record LastLocation(Location location, float accuracy, long time, long re
 
     /**
      * Returns the client's location after a new report, which is {@code last} if the report is older than that.
+     * A previous location from the future is always replaced, because the edge's clock has been set back since.
      *
      * @param last the previous location; null if the client has none yet
      */
@@ -30,7 +31,7 @@ public record LastLocation(Location location, float accuracy, long time, long re
         long time = dated.isEmpty()
                 ? now
                 : FixOrder.timeOf(dated.getAsLong(), now, /* isLive= */ true, last == null ? 0 : last.time);
-        return last != null && last.isNewerThan(time, dated.isPresent())
+        return last != null && last.isNewerThan(time, dated.isPresent()) && !FixOrder.isAhead(last.time, now)
                 ? last
                 : new LastLocation(report.location(), report.accuracy(), time, now, /* isGateway= */ false);
     }

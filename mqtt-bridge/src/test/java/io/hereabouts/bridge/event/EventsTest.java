@@ -50,6 +50,7 @@ class EventsTest {
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final SubscriptionTable table = new SubscriptionTable(new ClientLocations(Optional.empty()));
     private Events events = events(Events.MAX_BYTES);
+    private long appendedAt = Long.MAX_VALUE / 2;
     private long offset;
 
     @Test
@@ -59,6 +60,17 @@ class EventsTest {
         assertThat(fix(200, 10)).containsExactly("exit a");
         assertThat(fix(90, 8)).isEmpty();
         assertThat(meters.counter("hereabouts.edge.fixes.late").count()).isOne();
+    }
+
+    @Test
+    void shouldTellADelayedFixFromAClockThatWasSetBack() {
+        fence("depot", 0, 100, "enter,exit");
+        appendedAt = millis(3_600);
+        assertThat(fix(0, 3_600)).containsExactly("enter depot");
+        assertThat(fix(200, 1)).as("delayed in a field edge").isEmpty();
+
+        appendedAt = millis(2);
+        assertThat(fix(200, 2)).containsExactly("exit depot");
     }
 
     @Test
@@ -117,7 +129,8 @@ class EventsTest {
     }
 
     private List<String> replayed(double east, long second) {
-        return detect(new Fix("bus", at(east, 0), 0, millis(second), millis(10), /* isLive= */ false, offset++));
+        return detect(
+                new Fix("bus", at(east, 0), 0, millis(second), millis(10), /* isLive= */ false, offset++, appendedAt));
     }
 
     @Test
@@ -222,7 +235,7 @@ class EventsTest {
     void shouldPreviewAFixWithoutTakingIt() {
         Subscription only = fence("a", 0, 100, "enter,exit");
         fix(0, 0);
-        assertThat(events.preview(only, new Fix("bus", at(200, 0), 0, millis(9), millis(9), true, 0)))
+        assertThat(events.preview(only, new Fix("bus", at(200, 0), 0, millis(9), millis(9), true, 0, appendedAt)))
                 .isEqualTo(new Events.Preview(true, false, List.of(Event.EXIT)));
         assertThat(fix(200, 1)).containsExactly("exit a");
     }
@@ -360,11 +373,12 @@ class EventsTest {
     }
 
     private List<String> fix(String thing, Location location, double accuracy, long time) {
-        return detect(new Fix(thing, location, accuracy, millis(time), millis(Math.max(0, time)), true, offset++));
+        return detect(new Fix(
+                thing, location, accuracy, millis(time), millis(Math.max(0, time)), true, offset++, appendedAt));
     }
 
     private List<String> arriving(long arrival, double east, long time) {
-        return detect(new Fix("bus", at(east, 0), 0, millis(time), millis(arrival), true, offset++));
+        return detect(new Fix("bus", at(east, 0), 0, millis(time), millis(arrival), true, offset++, appendedAt));
     }
 
     private static long millis(long seconds) {

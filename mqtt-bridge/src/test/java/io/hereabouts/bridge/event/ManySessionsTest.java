@@ -146,7 +146,10 @@ class ManySessionsTest {
                             .map(each -> each.client)
                             .filter(each -> random.nextBoolean())
                             .collect(Collectors.toSet());
-            publish(new Published(new Fix("bus" + bus, location, 0, time, time, true, step), audience), sessions);
+            publish(
+                    new Published(
+                            new Fix("bus" + bus, location, 0, time, time, true, step, NOW + 86_400_000), audience),
+                    sessions);
             for (Session session : sessions) {
                 session.actAtRandom(random);
             }
@@ -269,7 +272,15 @@ class ManySessionsTest {
     private List<String> fix(double east, long seconds) {
         return detect(
                         events,
-                        new Fix("bus", at(east, 0), 0, NOW + seconds * 1_000, NOW + 86_400_000, true, 0),
+                        new Fix(
+                                "bus",
+                                at(east, 0),
+                                0,
+                                NOW + seconds * 1_000,
+                                NOW + 86_400_000,
+                                true,
+                                0,
+                                NOW + 86_400_000),
                         true,
                         client -> true)
                 .stream()

@@ -40,7 +40,8 @@ public final class Fixes {
                 time,
                 cameOverMqtt ? arrivalOverMqtt(publication, time, appendedAt) : appendedAt,
                 !ReplayedProperty.isIn(publication, names),
-                offset);
+                offset,
+                appendedAt);
     }
 
     private static long arrivalOverMqtt(Publication publication, long time, long appendedAt) {

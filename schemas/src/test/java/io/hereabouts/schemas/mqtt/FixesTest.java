@@ -20,7 +20,8 @@ class FixesTest {
 
     @Test
     void shouldTakeTheRecordOfASourceAsLiveAndAsArrivedWhenKafkaStoredIt() {
-        assertThat(fix("", 5_000, null, NOW)).isEqualTo(new Fix("bus", new Location(1, 2), 3, 5_000, NOW, true, 7));
+        assertThat(fix("", 5_000, null, NOW))
+                .isEqualTo(new Fix("bus", new Location(1, 2), 3, 5_000, NOW, true, 7, NOW));
     }
 
     @Test

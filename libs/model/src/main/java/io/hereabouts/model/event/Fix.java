@@ -12,6 +12,14 @@ import io.hereabouts.model.geofence.Location;
  *     clock is behind, it is when Kafka stored the publication.
  * @param isLive false if the publication is marked as replayed
  * @param offset the offset of the Kafka record
+ * @param appendedAt the timestamp of that record
  */
 public record Fix(
-        String thing, Location location, double accuracy, long time, long arrival, boolean isLive, long offset) {}
+        String thing,
+        Location location,
+        double accuracy,
+        long time,
+        long arrival,
+        boolean isLive,
+        long offset,
+        long appendedAt) {}

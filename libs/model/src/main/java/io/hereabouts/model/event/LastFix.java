@@ -17,9 +17,12 @@ public record LastFix(double lon, double lat, long time) {
     /** The state of a thing before its first fix. */
     public static final LastFix NONE = new LastFix(0, 0, NEVER);
 
-    /** Returns whether the given fix is late, that is, ordered before this fix. Callers ignore a late fix. */
+    /**
+     * Returns whether the given fix is late, that is, ordered before this fix. Callers ignore a late fix. No fix is
+     * late if this fix lies in the future, because the system's clock has then been set back.
+     */
     public boolean isNewerThan(Fix fix) {
-        return timeOf(fix) < time;
+        return timeOf(fix) < time && !FixOrder.isAhead(time, fix.appendedAt());
     }
 
     /**
@@ -42,7 +45,7 @@ public record LastFix(double lon, double lat, long time) {
      */
     public long millisUntil(Fix fix) {
         long millis = timeOf(fix) - time;
-        return millis > FixOrder.MAX_JUMP ? 0 : millis;
+        return millis > FixOrder.MAX_JUMP ? 0 : Math.max(0, millis);
     }
 
     private long timeOf(Fix fix) {
