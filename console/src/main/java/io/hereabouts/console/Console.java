@@ -135,12 +135,12 @@ public final class Console implements AutoCloseable, HealthCheck {
     }
 
     /**
-     * Reports the console as always ready, even if no edge is ready or the latest state is still loading. Operators
-     * need the console in exactly those situations.
+     * Reports the console as ready even if no edge is ready or the latest state is still loading, because operators
+     * need the console in exactly those situations. It is not ready if its thread that reads the state is stuck.
      */
     @Override
     public List<String> notReady() {
-        return List.of();
+        return state.stalled().stream().toList();
     }
 
     @Override

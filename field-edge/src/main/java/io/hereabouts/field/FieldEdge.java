@@ -1,6 +1,7 @@
 package io.hereabouts.field;
 
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.Broker;
 import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.config.EdgeConfig;
@@ -105,6 +106,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var devices = Devices.ofFile(lifecycle, edgeConfig, edgeMetrics);
         this.store = new JournalStore(config.directory().resolve("journal"));
         this.thread = lifecycle.own(new JournalThread(fencing, edgeConfig, clock, store));
+        health.watchThread("the journal thread", thread);
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());
         var journal = new FieldJournal(store, space, edgeConfig, loop, edgeMetrics);
         this.members = new StoredMembers(journal);

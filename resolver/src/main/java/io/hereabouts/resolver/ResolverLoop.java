@@ -13,6 +13,7 @@ import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.kafka.PerGeneration;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.CriticalThreads;
+import io.hereabouts.runtime.ops.StallDetector;
 import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.feed.EntitiesFeed;
@@ -75,6 +76,7 @@ final class ResolverLoop implements PerGeneration.Part {
     private final ResolutionExecutor resolutions;
     private final KafkaPing ping;
     private final ThreadWatchdog watchdog;
+    private final StallDetector stalls = new StallDetector("hereabouts-resolver");
     private final StateRestorer restorer;
     private final Thread thread = new Thread(this::run, "hereabouts-resolver");
     /** A latch that opens when the loop is ready for the first time, or when its thread ends. */
@@ -184,6 +186,8 @@ final class ResolverLoop implements PerGeneration.Part {
         String notReady = phase.notReady;
         if (!notReady.isEmpty()) {
             reasons.add(notReady);
+        } else {
+            stalls.stalled(StallDetector.LIMIT).ifPresent(reasons::add);
         }
         Optional.ofNullable(owned).map(Restored::filters).ifPresent(filters -> {
             filters.dead().ifPresent(reasons::add);
@@ -210,6 +214,7 @@ final class ResolverLoop implements PerGeneration.Part {
         consumer.subscribe(List.of(config.topics().interests()), new Listener());
         while (!closing) {
             watchdog.progress();
+            stalls.progress();
             try {
                 step();
             } catch (InterruptedException e) {

@@ -2,7 +2,9 @@ package io.hereabouts.router;
 
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.PerGeneration;
+import io.hereabouts.runtime.kafka.StreamThreadStalls;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.ops.StallDetector;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -44,6 +46,7 @@ public final class Router implements PerGeneration.Part {
     private final PausingClientSupplier publications;
     private final GroupHealth group;
     private final KafkaStreams streams;
+    private final StreamThreadStalls stalls = new StreamThreadStalls(StallDetector.LIMIT);
     private final RouterMetrics metrics;
     private final Supplier<Number> lag;
     private final ThreadRestartPolicy restarts;
@@ -230,6 +233,8 @@ public final class Router implements PerGeneration.Part {
         KafkaStreams.State state = streams.state();
         if (state != KafkaStreams.State.RUNNING) {
             reasons.add("Kafka Streams is " + state + ", expected RUNNING");
+        } else {
+            reasons.addAll(stalls.check(streams.metrics()));
         }
         if (lost.sum() > 0) {
             reasons.add(lost + " publications were deleted before they were routed");

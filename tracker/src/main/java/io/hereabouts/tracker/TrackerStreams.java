@@ -1,7 +1,9 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.runtime.kafka.ConsumerLag;
+import io.hereabouts.runtime.kafka.StreamThreadStalls;
 import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.runtime.ops.StallDetector;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
     private final HeartbeatClock clock;
     private final EntityQuota quota;
     private final KafkaStreams streams;
+    private final StreamThreadStalls stalls = new StreamThreadStalls(StallDetector.LIMIT);
     private volatile @Nullable Throwable failure;
 
     /**
@@ -101,6 +104,8 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
             reasons.add("is joining consumer group " + topics.trackerGroup() + ", or restoring its state");
         } else if (state != KafkaStreams.State.RUNNING) {
             reasons.add("Kafka Streams is " + state + ", expected RUNNING");
+        } else {
+            reasons.addAll(stalls.check(streams.metrics()));
         }
         return reasons;
     }

@@ -354,6 +354,11 @@ public final class LatestState implements EntityStates, AutoCloseable {
         return follower.dead();
     }
 
+    /** Returns a message if the thread that reads the latest state is stuck. */
+    public Optional<String> stalled() {
+        return follower.stalled();
+    }
+
     @Override
     public void close() {
         started.close();

@@ -247,10 +247,15 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         return messages.dead().or(events::dead).or(rules::dead).or(generations::dead);
     }
 
-    /** Reports the recorder as always ready, because its process must go on serving while the database fails. */
+    /**
+     * Reports the recorder as not ready only if a thread is stuck. Its process must go on serving while the database
+     * returns errors, which the {@link RecorderMonitor} reports.
+     */
     @Override
     public List<String> notReady() {
-        return List.of();
+        return Stream.of(messages, events)
+                .flatMap(feed -> feed.follower.flatMap(TopicFollower::stalled).stream())
+                .toList();
     }
 
     @Override

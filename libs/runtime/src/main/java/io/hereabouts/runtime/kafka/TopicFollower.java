@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>After a {@link KafkaException}, or 10 s without a successful fetch, the follower reports that it is not ready,
  *       and retries. The {@code OutageLog} of the process logs the outage.
+ *   <li>If the task neither polls nor returns for 30 s, the follower reports that it is not ready.
  *   <li>A position that is out of range is reset to the beginning of the partition, or to the end if the reader started
  *       at the end.
  *   <li>Any other exception ends the thread, and {@linkplain CriticalThreads stops the process}. The task may have
@@ -62,6 +63,7 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
     private static final Duration OUTAGE_AFTER = Duration.ofSeconds(10);
+    private static final int OUTAGE_PERIODS_PER_STALL = 3;
     private static final Duration RETRY_BACKOFF = Duration.ofMillis(200);
     private static final Duration INTERRUPT_AFTER = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
@@ -120,13 +122,21 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
 
     @Override
     public List<String> notReady() {
-        return Optional.ofNullable(outage).stream().toList();
+        return Optional.ofNullable(outage).or(this::stalled).stream().toList();
+    }
+
+    /** Returns a message if the thread is stuck in its task or in a call to Kafka. */
+    public Optional<String> stalled() {
+        return thread.isAlive()
+                ? reader.stalls().stalled(outageAfter.multipliedBy(OUTAGE_PERIODS_PER_STALL))
+                : Optional.empty();
     }
 
     private void run() {
         Throwable cause = null;
         try {
             while (!closing) {
+                reader.stalls().progress();
                 pollOnce();
             }
         } catch (InterruptedException | RuntimeException | Error e) {

@@ -1,5 +1,6 @@
 package io.hereabouts.runtime.kafka;
 
+import io.hereabouts.runtime.ops.StallDetector;
 import io.hereabouts.schemas.kafka.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ public final class TopicReader implements AutoCloseable {
 
     private final Map<String, Object> settings;
     private final String clientId;
+    private final StallDetector stalls;
     private final Duration timeout;
     private final boolean unfiltered;
     private volatile KafkaConsumer<byte[], byte[]> consumer;
@@ -66,6 +68,7 @@ public final class TopicReader implements AutoCloseable {
         this.settings = all;
         this.isLongPolling = Objects.equals(all.get(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), LONG_FETCH_WAIT_MILLIS);
         this.clientId = String.valueOf(all.get(ConsumerConfig.CLIENT_ID_CONFIG));
+        this.stalls = new StallDetector(clientId);
         this.unfiltered = unfiltered;
         this.consumer = new KafkaConsumer<>(all);
         this.timeout =
@@ -283,6 +286,7 @@ public final class TopicReader implements AutoCloseable {
         hasPolled = true;
         long begin = System.nanoTime();
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(wait);
+        stalls.progress();
         // A poll does not throw while Kafka is down, so an outage is detected by counting fetch responses. A healthy
         // broker answers every fetch, even if it has no records.
         boolean answered = !polled.isEmpty()
@@ -340,6 +344,11 @@ public final class TopicReader implements AutoCloseable {
     /** Returns the time that this reader has spent polling since the last successful fetch. */
     Duration unansweredFor() {
         return Duration.ofNanos(unansweredNanos);
+    }
+
+    /** Returns the detector to which each poll reports, so that a long {@link #readToEnd} is not taken for a stall. */
+    StallDetector stalls() {
+        return stalls;
     }
 
     String clientId() {

@@ -177,6 +177,11 @@ public final class StateFollower implements HealthCheck, AutoCloseable {
         return follower.dead();
     }
 
+    /** Returns a message if the thread that reads the latest state is stuck. */
+    public Optional<String> stalled() {
+        return follower.stalled();
+    }
+
     @Override
     public void close() {
         follower.close();

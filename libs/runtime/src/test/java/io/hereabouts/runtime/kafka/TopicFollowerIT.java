@@ -64,6 +64,24 @@ class TopicFollowerIT {
     }
 
     @Test
+    void shouldNotBeReadyWhileItsTaskIsBlocked() {
+        CountDownLatch unblocked = new CountDownLatch(1);
+        TopicReader reader = reader();
+        TopicFollower.Task task = () -> {
+            unblocked.await();
+            reader.poll().forEach(this::see);
+        };
+        try (TopicFollower follower = new TopicFollower(reader, task, Duration.ofMillis(400))) {
+            follower.start();
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(follower.notReady())
+                    .containsExactly("Thread test has made no progress for 1 s"));
+
+            unblocked.countDown();
+            await().atMost(TIMEOUT).until(() -> follower.notReady().isEmpty());
+        }
+    }
+
+    @Test
     void shouldSkipWhatCameBeforeSeekToEnd() throws Exception {
         write("before");
         try (TopicFollower follower = TopicFollower.of(reader().seekToEnd(), this::see)) {
