@@ -95,6 +95,7 @@ public final class Hereabouts {
         // Exiting needs a thread of its own, because the shutdown hooks wait for the thread that has died.
         var unused = CriticalThreads.firstDeath()
                 .thenAcceptAsync(Hereabouts::stop, task -> new Thread(task, "hereabouts-exit").start());
+        GarbageCollectionWatchdog.start(GarbageCollectionWatchdog.LIMIT);
         // The output is always UTF-8. Without a locale, as in a cron job, Java would print '?' for non-ASCII
         // characters.
         System.exit(commands.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))

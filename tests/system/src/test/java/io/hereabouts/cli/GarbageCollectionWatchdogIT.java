@@ -1,0 +1,53 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Jvm;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GarbageCollectionWatchdogIT {
+
+    @ParameterizedTest
+    @CsvSource({"Serial, 95", "Parallel, 85", "G1, 85", "Z, 80"})
+    void shouldExitWhenTheHeapIsNearlyFull(String collector, int livePercent) throws InterruptedException {
+        try (ChildProcess process = Jvm.of(collector, Thrashing.class)
+                .options(List.of("-Xms128m", "-Xmx128m", "-XX:-UseCompressedOops"))
+                .options(List.of("-XX:+Use" + collector + "GC", "-XX:-UseGCOverheadLimit"))
+                .arguments(livePercent)
+                .start()) {
+            assertThat(process.awaitExit(Duration.ofMinutes(1))).isEqualTo(OutOfMemoryExit.CODE);
+            assertThat(process.output()).contains("done little but collect garbage", "-Xmx");
+        }
+    }
+
+    /** A process that fills most of its heap with small objects, and then keeps replacing them. */
+    public static final class Thrashing {
+        private record Node(@Nullable Node next) {}
+
+        private static final int NODES_PER_CHAIN = 1_000;
+        private static final int BYTES_PER_NODE = 24;
+
+        public static void main(String[] args) {
+            GarbageCollectionWatchdog.start(Duration.ofSeconds(1));
+            long liveBytes = Runtime.getRuntime().maxMemory() * Integer.parseInt(args[0]) / 100;
+            Queue<Node> chains = new ArrayDeque<>();
+            while (true) {
+                Node chain = new Node(null);
+                for (int i = 1; i < NODES_PER_CHAIN; i++) {
+                    chain = new Node(chain);
+                }
+                chains.add(chain);
+                if (chains.size() > liveBytes / BYTES_PER_NODE / NODES_PER_CHAIN) {
+                    chains.remove();
+                }
+            }
+        }
+    }
+}
