@@ -35,6 +35,10 @@ public final class ComponentProcess {
      */
     public static int run(String name, StackSettings settings, Starter starter, CommandSpec spec)
             throws FailedException, InvalidSettingsException, ExecutionException {
+        // A field edge has no Kafka clients.
+        if (settings.edge().mode() != StackSettings.Mode.FIELD) {
+            ClockWatchdog.start();
+        }
         // This future completes with the reason of a failure, or with an empty string after a signal.
         CompletableFuture<String> end = new CompletableFuture<>();
         AtomicBoolean starting = new AtomicBoolean(true);

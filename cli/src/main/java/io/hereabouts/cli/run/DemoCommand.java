@@ -95,6 +95,7 @@ public final class DemoCommand implements Callable<Integer> {
         if (rate < 1 || rate > 10_000) {
             throw new InputException("--rate is " + rate + ", expected 1 to 10000");
         }
+        ClockWatchdog.start();
         Path directory = Files.createTempDirectory("hereabouts-demo");
         CountDownLatch end = new CountDownLatch(1);
         ShutdownHook shutdown = ShutdownHook.onSignal(end::countDown);

@@ -51,6 +51,7 @@ public final class UpCommand implements Callable<Integer> {
         StackSettings settings = options.load(Map.of("webhooks.secrets-directory", secrets), Map.of());
         Wiring wiring = Wiring.of(settings);
         ConsoleConfig.of(settings, wiring.kafka(), Map.of());
+        ClockWatchdog.start();
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         PrintWriter out = spec.commandLine().getOut();
         // This future completes with the reason of a failure, or with an empty string after a signal.

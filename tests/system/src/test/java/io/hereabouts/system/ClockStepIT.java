@@ -1,0 +1,75 @@
+package io.hereabouts.system;
+
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.cli.Hereabouts;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Ports;
+import io.hereabouts.testkit.process.WallClock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Steps the wall clock of {@code hereabouts up}, and so also that of its Kafka broker. */
+class ClockStepIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    @Test
+    void shouldExitWhenTheClockIsSetBackAndWorkAfterARestart(@TempDir Path directory) throws Exception {
+        WallClock clock = new WallClock(directory);
+        Path rules = Files.writeString(
+                directory.resolve("rules.yaml"), "alarms: {hot: {topic: cargo, raise: 'payload.celsius > 8'}}");
+        Jvm up = Jvm.of("up", Hereabouts.class)
+                .small(1_024)
+                .environment(clock.environment())
+                .arguments("up", "--set=topics.partitions=1", "--set=rules.file=" + rules)
+                .arguments("--set=data=" + directory.resolve("data"));
+        List.of("kafka", "mqtt", "http", "console")
+                .forEach(name -> up.arguments("--set=" + name + ".port=" + Ports.free()));
+
+        try (ChildProcess before = up.start()) {
+            assertEventAndState(before, 20, "raised");
+
+            clock.step(Duration.ofHours(-1));
+
+            assertThat(before.awaitExit(Duration.ofMinutes(1))).isOne();
+            assertThat(before.output()).contains("the system clock was set back");
+        }
+        try (ChildProcess after = up.start()) {
+            assertEventAndState(after, 4, "cleared");
+        }
+    }
+
+    private static void assertEventAndState(ChildProcess up, int celsius, String event) {
+        Http console = new Http(awaitPort(up, "console:"));
+        Http operations = new Http(awaitPort(up, "health on"));
+        try (MqttTestClient van = MqttTestClient.connected(awaitPort(up, "MQTT on"), "van")) {
+            van.subscribe("$hereabouts/events/hot/" + event, AT_LEAST_ONCE);
+            van.publish("cargo", AT_LEAST_ONCE, "{\"celsius\":" + celsius + "}", "entity", "van7");
+
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                assertThat(van.payloads()).hasSize(1);
+                assertThat(console.get("/api/state/van7").body()).contains("\"celsius\":" + celsius);
+                assertThat(operations.status("/health/ready")).isEqualTo(200);
+            });
+        }
+    }
+
+    private static int awaitPort(ChildProcess up, String label) {
+        Pattern address = Pattern.compile(label + " \\S+:(\\d+)");
+        return Integer.parseInt(await().atMost(TIMEOUT)
+                .failFast(() -> assertThat(up.isAlive()).as(up.output()).isTrue())
+                .until(() -> address.matcher(up.output()), Matcher::find)
+                .group(1));
+    }
+}
