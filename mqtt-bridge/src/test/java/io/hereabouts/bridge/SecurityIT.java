@@ -86,6 +86,20 @@ class SecurityIT {
     }
 
     @Test
+    void shouldLockOutADeviceWhoseRoleHasNoGrants() {
+        MqttTestClient stolen = secured.client(MqttListener.TLS, secured.sensor, "stolen", null, null).connect();
+        try {
+            secured.apply(secured.text().replace("sensor-7: {roles: [driver]}", "sensor-7: {roles: [locked]}") + "  locked: {}\n");
+
+            assertThat(disconnect(stolen)).isEqualTo(0x98);
+            assertThat(secured.client(MqttListener.TLS, secured.sensor, "of-alice", null, null).tryConnect()).isEqualTo(0x87);
+            secured.connected("of-alice", "alice").close();
+        } finally {
+            secured.apply(secured.text());
+        }
+    }
+
+    @Test
     void shouldAdmitByTokenUntilItExpires() {
         String token = secured.issuer.token("carol", Instant.now().plusSeconds(3), "driver");
         MqttTestClient carol = secured.client("t1", null, token);

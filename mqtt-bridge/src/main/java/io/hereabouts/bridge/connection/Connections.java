@@ -153,6 +153,9 @@ public final class Connections implements AutoCloseable {
     }
 
     private Connection check(Client client, ConnectPacket packet, Transport transport) {
+        if (!client.acl().map(Acl::hasGrants).orElse(true)) {
+            throw new DeniedException("no_role", ReasonCode.NOT_AUTHORIZED, "not authorized to connect: the client has no grant to publish or subscribe");
+        }
         if (client.isFieldEdge()) {
             checkFieldEdge(client);
         }

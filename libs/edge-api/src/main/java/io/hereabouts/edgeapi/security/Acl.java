@@ -164,6 +164,11 @@ public final class Acl {
         return Sha256.hex(text);
     }
 
+    /** Returns whether the client may publish or subscribe to anything. Otherwise it may not connect to an edge. */
+    public boolean hasGrants() {
+        return !publishing.isEmpty() || !subscribing.isEmpty();
+    }
+
     /** Returns whether the client may connect as a field edge. */
     public boolean relays() {
         return relays;
