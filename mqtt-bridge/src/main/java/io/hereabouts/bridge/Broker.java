@@ -202,7 +202,8 @@ public final class Broker {
                 named,
                 statuses,
                 fieldEdges));
-        MqttServer server = lifecycle.own(MqttServer.start(config, loop.clock(), metrics, connections));
+        MqttServer server =
+                lifecycle.own(MqttServer.start(config, loop.clock(), metrics, security.refusals(), connections));
         for (Executor eventLoop : server.eventLoops()) {
             eventLoops.add(eventLoop);
             health.watchThread("an MQTT event loop", eventLoop);

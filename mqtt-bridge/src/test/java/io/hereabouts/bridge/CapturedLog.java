@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Collects what a logger and its descendants write at level DEBUG or higher, until it is closed. Thread-safe. */
-final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
     private final @Nullable Level levelBefore;
 
-    CapturedLog(String loggerName) {
+    public CapturedLog(String loggerName) {
         logger = (Logger) LoggerFactory.getLogger(loggerName);
         levelBefore = logger.getLevel();
         start();
@@ -27,7 +27,7 @@ final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoClose
     }
 
     /** Returns each event as its level and its message, followed by the stack trace of its exception, if any. */
-    List<String> lines() {
+    public List<String> lines() {
         return List.copyOf(lines);
     }
 

@@ -87,12 +87,16 @@ class SecurityIT {
 
     @Test
     void shouldLockOutADeviceWhoseRoleHasNoGrants() {
-        MqttTestClient stolen = secured.client(MqttListener.TLS, secured.sensor, "stolen", null, null).connect();
+        MqttTestClient stolen = secured.client(MqttListener.TLS, secured.sensor, "stolen", null, null)
+                .connect();
         try {
-            secured.apply(secured.text().replace("sensor-7: {roles: [driver]}", "sensor-7: {roles: [locked]}") + "  locked: {}\n");
+            secured.apply(secured.text().replace("sensor-7: {roles: [driver]}", "sensor-7: {roles: [locked]}")
+                    + "  locked: {}\n");
 
             assertThat(disconnect(stolen)).isEqualTo(0x98);
-            assertThat(secured.client(MqttListener.TLS, secured.sensor, "of-alice", null, null).tryConnect()).isEqualTo(0x87);
+            assertThat(secured.client(MqttListener.TLS, secured.sensor, "of-alice", null, null)
+                            .tryConnect())
+                    .isEqualTo(0x87);
             secured.connected("of-alice", "alice").close();
         } finally {
             secured.apply(secured.text());

@@ -93,6 +93,7 @@ final class Doctor {
         if (!skip(RulesCheck.NAME, "topics")) {
             checks.addAll(new RulesCheck(wiring).run());
         }
+        RefusalsCheck.run(edges()).ifPresent(checks::add);
         DevicesCheck.run(edges()).ifPresent(checks::add);
         return checks;
     }

@@ -7,10 +7,10 @@ import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.field.FieldStatus;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
                     + " members and peers instead.",
             "Each check prints one line that begins with ok, WARNING, FAILED or skipped. The exit code is"
                     + " 1 if a check failed. If messages arrive without an entity, a hint follows with guessed rules"
-                    + " for them."
+                    + " for them. Another hint lists the clients that were refused in the last hour."
         },
         footer = {
             "# Check the system that 'hereabouts up' runs on this machine.",
@@ -82,8 +82,10 @@ public final class DoctorCommand implements Callable<Integer> {
         if (field.isPresent()) {
             Edges edge = new Edges(
                     List.of(FieldDoctor.edge(settings)), mqtt.credentials().authorization());
-            return Stream.concat(FieldDoctor.examine(field.get()).stream(), DevicesCheck.run(edge).stream())
-                    .toList();
+            List<Check> checks = new ArrayList<>(FieldDoctor.examine(field.get()));
+            RefusalsCheck.run(edge).ifPresent(checks::add);
+            DevicesCheck.run(edge).ifPresent(checks::add);
+            return checks;
         }
         return isField ? List.of(FieldDoctor.missing(settings)) : new Doctor(Wiring.of(settings), mqtt).examine();
     }

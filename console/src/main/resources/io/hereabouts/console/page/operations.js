@@ -17,6 +17,7 @@ import { whyNotForm } from './why.js';
  */
 
 const PAGE = 25;
+const MAX_REFUSALS = 50;
 const ALL = { limit: 1000 };
 
 /**
@@ -130,6 +131,25 @@ function renderEdges(edges, fieldEdges) {
     );
 }
 
+/** @param {Answer<'get', 'edges'>['edges']} edges */
+function renderRefusals(edges) {
+    const refusals = edges
+        .flatMap((edge) => edge.refusals.map((refusal) => ({ ...refusal, edge: edge.id })))
+        .sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
+    patch(
+        $('refusals'),
+        table(refusals.slice(0, MAX_REFUSALS), 'No client was refused in the last hour.', {
+            Time: (refusal) => clock(refusal.at),
+            Client: (refusal) => refusal.client || null,
+            Address: (refusal) => refusal.address,
+            Edge: (refusal) => refusal.edge,
+            Reason: (refusal) => h('code', refusal.reason),
+            Detail: (refusal) => refusal.detail,
+            Count: 'count',
+        }),
+    );
+}
+
 /** @param {Answer<'get', 'routers'>} group */
 function renderRouters(group) {
     patch(
@@ -149,6 +169,7 @@ async function refreshCluster() {
     const edges = cluster.value?.edges.map(withRates) ?? [];
     patch($('operations-error'), failure && `${failure.message} Trying again; what is shown may be old.`);
     if (cluster.value) renderEdges(edges, cluster.value.fieldEdges);
+    if (cluster.value) renderRefusals(edges);
     if (group.value) renderRouters(group.value);
     patch(
         $('figures'),

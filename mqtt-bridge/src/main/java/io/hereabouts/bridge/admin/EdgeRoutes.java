@@ -7,6 +7,7 @@ import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Futures;
+import io.hereabouts.bridge.security.RefusalLog;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientDirectory;
 import io.hereabouts.bridge.session.SessionService;
@@ -61,6 +62,7 @@ public final class EdgeRoutes {
     private final EdgeMetrics metrics;
     private final EdgeId id;
     private final HttpAuthenticator authenticator;
+    private final RefusalLog refusals;
     private final SessionService sessions;
     private final ClientReports clients;
     private final UnrecognizedMessages unrecognized;
@@ -82,6 +84,7 @@ public final class EdgeRoutes {
         this.metrics = metrics;
         this.id = config.edge();
         this.authenticator = new HttpAuthenticator(security.access(), security.audit());
+        this.refusals = security.refusals();
         this.sessions = sessions;
         this.clients = clients;
         this.unrecognized = unrecognized;
@@ -154,7 +157,8 @@ public final class EdgeRoutes {
                         .all()
                         .filter(each -> UplinkProtocol.isFieldEdge(each.client()))
                         .map(this::fieldEdge)
-                        .toList());
+                        .toList(),
+                refusals.recent());
     }
 
     private EdgeSummary.Field fieldEdge(ClientDirectory.Entry session) {

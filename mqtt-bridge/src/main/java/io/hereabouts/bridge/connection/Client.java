@@ -3,6 +3,7 @@ package io.hereabouts.bridge.connection;
 import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
+import io.hereabouts.bridge.security.RefusalLog;
 import io.hereabouts.edgeapi.security.Acl;
 import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.edgeapi.security.AuthenticationResult;
@@ -30,6 +31,10 @@ record Client(
     Client authenticated(AuthenticationResult.Admitted result) {
         return new Client(
                 id, connection, protocol, address, result.admission().user().orElse(""), Optional.of(result));
+    }
+
+    RefusalLog.Sender sender() {
+        return new RefusalLog.Sender(id, user, address);
     }
 
     Optional<Acl> acl() {

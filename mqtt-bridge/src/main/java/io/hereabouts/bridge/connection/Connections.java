@@ -98,7 +98,7 @@ public final class Connections implements AutoCloseable {
         this.named = named;
         this.statuses = statuses;
         this.fieldEdges = fieldEdges;
-        this.refusals = new Refusals(metrics, security.audit());
+        this.refusals = new Refusals(metrics, security.refusals());
         this.authenticator = security.access().map(access -> new Authenticator(access, refusals));
         this.reader = new PublicationReader(config, clock, metrics, security, publishing, devices, unrecognized);
         this.subscribeRules = new SubscribeRules(config.descriptors(), config.names(), named, security, devices);
@@ -154,7 +154,10 @@ public final class Connections implements AutoCloseable {
 
     private Connection check(Client client, ConnectPacket packet, Transport transport) {
         if (!client.acl().map(Acl::hasGrants).orElse(true)) {
-            throw new DeniedException("no_role", ReasonCode.NOT_AUTHORIZED, "not authorized to connect: the client has no grant to publish or subscribe");
+            throw new DeniedException(
+                    "no_role",
+                    ReasonCode.NOT_AUTHORIZED,
+                    "not authorized to connect: the client has no grant to publish or subscribe");
         }
         if (client.isFieldEdge()) {
             checkFieldEdge(client);

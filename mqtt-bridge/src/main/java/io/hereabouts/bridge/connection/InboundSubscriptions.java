@@ -104,6 +104,11 @@ final class InboundSubscriptions implements SubscribeIntake {
         }
         String warning = rules.warningAbout(client, wanted);
         subscriber.subscribe(wanted, verdicts -> {
+            for (Verdict verdict : verdicts) {
+                if (verdict.code() != ReasonCode.SUCCESS) {
+                    refusals.report(client, "subscribe", "not_active", verdict.reason());
+                }
+            }
             SubscribePacket.Answer answer = answer(decisions, verdicts.iterator(), statusOf(wanted), warning);
             if (client.protocol().isMqtt3() && answer.codes().contains(ReasonCode.QUOTA_EXCEEDED)) {
                 // The client is disconnected because many MQTT 3 clients ignore a failure in a SUBACK, but subscribe

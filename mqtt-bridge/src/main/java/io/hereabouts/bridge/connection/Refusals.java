@@ -2,33 +2,39 @@ package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.bridge.security.RefusalLog;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 
-/** Counts the packets and connections that the edge refuses, and writes refusals to the audit log. Thread-safe. */
+/** Counts the packets and connections that the edge refuses, and reports them to the operator. Thread-safe. */
 final class Refusals {
 
     private final EdgeMetrics metrics;
-    private final Audit audit;
+    private final RefusalLog log;
 
-    Refusals(EdgeMetrics metrics, Audit audit) {
+    Refusals(EdgeMetrics metrics, RefusalLog log) {
         this.metrics = metrics;
-        this.audit = audit;
+        this.log = log;
     }
 
-    /** Counts a refusal in the metrics. Also writes it to the audit log if the reason code is "Not authorized". */
+    /** Counts and reports a refusal. With the reason code "Not authorized", the refusal is a denial of access. */
     void count(Client client, String packet, String tag, ReasonCode code, String detail) {
         if (code == ReasonCode.NOT_AUTHORIZED) {
             countAndLog(client, packet, tag, detail);
         } else {
             metrics.refused(packet, tag);
+            report(client, packet, tag, detail);
         }
+    }
+
+    /** Reports a refusal that has been counted already. */
+    void report(Client client, String packet, String tag, String detail) {
+        log.refused(client.sender(), packet, tag, detail);
     }
 
     void countAndLog(Client client, String packet, String tag, String detail) {
         metrics.refused(packet, tag);
-        audit.denied(packet, client.id(), client.user(), client.address(), tag, detail);
+        log.denied(client.sender(), packet, tag, detail);
     }
 
     /**
@@ -38,11 +44,7 @@ final class Refusals {
     void countPublish(Client client, int qos, RefusedException refusal) {
         RefusedException.Reason reason = refusal.reason();
         boolean isAcknowledged = client.protocol().isMqtt3() && !reason.isRetriable();
-        if (isAcknowledged) {
-            countAndLog(client, "publish", reason.tag(), refusal.getMessage());
-        } else {
-            count(client, "publish", reason.tag(), reason.code(), refusal.getMessage());
-        }
+        count(client, "publish", reason.tag(), reason.code(), refusal.getMessage());
         if (qos == 0 || isAcknowledged) {
             metrics.dropped(DropReason.REFUSED, qos);
         }

@@ -1,7 +1,5 @@
 package io.hereabouts.bridge.listener;
 
-import io.hereabouts.bridge.connection.Transport;
-import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 final class ConnectedClients {
 
     /** @param gone completes when this connection and all earlier ones with its client id have ended */
-    private record Entry(Transport connection, CompletableFuture<Void> gone) {}
+    private record Entry(Runnable takeOver, CompletableFuture<Void> gone) {}
 
     private final int limit;
     private final Map<String, Entry> byId = new HashMap<>();
@@ -27,22 +25,23 @@ final class ConnectedClients {
     /**
      * Adds an authenticated connection, and disconnects the earlier connection of its client id.
      *
+     * @param takeOver disconnects the new connection when a later one has the same client id
      * @param ended must complete when the new connection has ended
      * @return a future that completes when all earlier connections of the client id have ended; empty if the limit is
      *     reached
      */
     synchronized Optional<CompletableFuture<Void>> add(
-            String client, Transport connection, CompletableFuture<Void> ended) {
+            String client, Runnable takeOver, CompletableFuture<Void> ended) {
         Entry earlier = byId.get(client);
         if (earlier == null && limit > 0 && byId.size() >= limit) {
             return Optional.empty();
         }
         CompletableFuture<Void> free = earlier == null ? CompletableFuture.completedFuture(null) : earlier.gone();
-        var entry = new Entry(connection, CompletableFuture.allOf(free, ended));
+        var entry = new Entry(takeOver, CompletableFuture.allOf(free, ended));
         byId.put(client, entry);
         var unused = entry.gone().thenRun(() -> remove(client, entry));
         if (earlier != null) {
-            earlier.connection().disconnect(ReasonCode.SESSION_TAKEN_OVER, "another connection has the same client id");
+            earlier.takeOver().run();
         }
         return Optional.of(free);
     }

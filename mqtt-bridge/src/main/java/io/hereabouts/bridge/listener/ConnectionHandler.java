@@ -9,6 +9,7 @@ import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.bridge.publish.Backpressure;
+import io.hereabouts.bridge.security.RefusalLog;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,6 +19,7 @@ import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.WebSocket08FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler.HandshakeComplete;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -31,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +56,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
+
+    /** Receives the reason for which the listener closes a connection, as a metric's tag and as a sentence. */
+    interface RefusalListener {
+        void refused(RefusalLog.Sender sender, String reason, String detail);
+    }
 
     private enum State {
         AWAITING_CONNECT,
@@ -85,11 +92,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     private final ConnectedClients clients;
     private final Duration publishTimeout;
     private final InstantSource clock;
-    private final Consumer<String> refusals;
+    private final RefusalListener refusals;
     private final BiConsumer<ConnectPacket, Transport> edge;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Future<?> connectTimeout;
     private State state = State.AWAITING_CONNECT;
+    private PacketReader.ClaimedNames names = new PacketReader.ClaimedNames("", "");
+    private boolean isReported;
     private @Nullable Terms terms;
     private @Nullable Listener listener;
     private @Nullable Accepted accepted;
@@ -104,7 +113,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             ConnectedClients clients,
             Duration publishTimeout,
             InstantSource clock,
-            Consumer<String> refusals,
+            RefusalListener refusals,
             BiConsumer<ConnectPacket, Transport> edge) {
         this.channel = channel;
         this.framer = framer;
@@ -120,8 +129,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
                 channel.eventLoop().schedule(this::connectTimedOut, CONNECT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
+    /** Tells the operator why the connection is being closed. Only the first reason counts. */
+    void report(String reason, String detail) {
+        if (!isReported) {
+            isReported = true;
+            refusals.refused(new RefusalLog.Sender(names.client(), names.user(), address()), reason, detail);
+        }
+    }
+
+    private void refuse(String reason, ReasonCode code, String detail) {
+        report(reason, detail);
+        close(code, detail);
+    }
+
     private void connectTimedOut() {
-        refusals.accept("no_connect");
+        report("no_connect", "no CONNECT has arrived within " + CONNECT_TIMEOUT.toSeconds() + " s");
         writer.close();
         end();
     }
@@ -130,6 +152,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof MqttProtocol protocol) {
             writer.useProtocol(protocol);
+        } else if (event instanceof PacketReader.ClaimedNames claimed) {
+            names = claimed;
         } else if (event instanceof HandshakeComplete) {
             memory.include(ctx.pipeline().get(WebSocket08FrameDecoder.class));
         }
@@ -227,10 +251,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     @Override
     public void admit(Listener admitted) {
         writer.executeIfOpen(() -> {
-            var free = clients.add(Objects.requireNonNull(terms).client(), this, ended);
+            var free = clients.add(
+                    Objects.requireNonNull(terms).client(), () -> writer.executeIfOpen(this::takenOver), ended);
             if (free.isEmpty()) {
-                refusals.accept("max_connections");
-                close(ReasonCode.QUOTA_EXCEEDED, "the edge has reached mqtt.max-connections");
+                refuse("max_connections", ReasonCode.QUOTA_EXCEEDED, "the edge has reached mqtt.max-connections");
                 return;
             }
             var unused = free.get()
@@ -240,6 +264,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
                         admitted.opened();
                     }));
         });
+    }
+
+    private void takenOver() {
+        String detail = "another connection has the same client id";
+        close(ReasonCode.SESSION_TAKEN_OVER, detail);
+        if (disconnect == null) {
+            report("taken_over", detail);
+        }
     }
 
     @Override
@@ -258,7 +290,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             EventExecutor loop = channel.eventLoop();
             var keepAlive = new KeepAlive(channel, writer, agreed.keepAliveSeconds(), this::keepAliveExpired);
             var incoming = new IncomingPublishes(
-                    loop, writer, publishes, agreed.protocol().isMqtt3(), publishTimeout, this::disconnect);
+                    loop, writer, publishes, agreed.protocol().isMqtt3(), publishTimeout, this::publishFailed);
             var outgoing = new OutgoingPublishes(
                     loop, writer, Objects.requireNonNull(listener)::acknowledged, agreed.receiveMaximum(), clock);
             var requests = new RequestOrder(
@@ -276,19 +308,28 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
         });
     }
 
+    private void publishFailed(ReasonCode code, String detail) {
+        // Any other failure is an outage, which is not logged for each client.
+        if (code == ReasonCode.RECEIVE_MAXIMUM_EXCEEDED) {
+            report("invalid_packet", detail);
+        }
+        disconnect(code, detail);
+    }
+
     private void checkMemory() {
         if (!memory.tryHold(Objects.requireNonNull(accepted).requests().bytes())) {
             // This is a task of its own, because a packet may be in progress.
             writer.executeIfOpen(() -> {
-                refusals.accept("packet_memory");
-                close(ReasonCode.QUOTA_EXCEEDED, "too many large packets are being received, try again later");
+                refuse(
+                        "packet_memory",
+                        ReasonCode.QUOTA_EXCEEDED,
+                        "too many large packets are being received, try again later");
             });
         }
     }
 
     private void keepAliveExpired() {
-        refusals.accept("keep_alive");
-        close(ReasonCode.KEEP_ALIVE_TIMEOUT, "the client has sent nothing for 1.5 times its Keep Alive");
+        refuse("keep_alive", ReasonCode.KEEP_ALIVE_TIMEOUT, "the client has sent nothing for 1.5 times its Keep Alive");
     }
 
     private void clientLeft() {
@@ -333,8 +374,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             return;
         }
         if (cause instanceof InvalidPacketException fault) {
-            LOG.debug("Closing the connection from {}: {}", address(), fault.getMessage());
-            refusals.accept(fault.code() == ReasonCode.SERVER_BUSY ? "busy" : "invalid_packet");
+            report(
+                    fault.code() == ReasonCode.SERVER_BUSY ? "busy" : "invalid_packet",
+                    String.valueOf(fault.getMessage()));
             if (state != State.ACCEPTED) {
                 writer.refuse(fault);
             }
@@ -343,15 +385,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
                 || cause instanceof DecoderException
                 || cause instanceof PrematureChannelClosureException) {
             // The network, TLS or WebSocket has failed. The packets that have arrived take effect in channelInactive.
-            LOG.debug("The connection from {} has failed: {}", address(), cause.toString());
             if (cause instanceof CorruptedWebSocketFrameException) {
-                refusals.accept("invalid_packet");
+                report("invalid_packet", "WebSocket: " + cause.getMessage());
+            } else if (cause.getCause() instanceof NotSslRecordException) {
+                report("tls", "the client does not use TLS, but this port requires it");
+            } else if (cause.getCause() instanceof SSLException failure) {
+                report("tls", "TLS: " + failure.getMessage());
+            } else {
+                LOG.debug("The connection from {} has failed: {}", address(), cause.toString());
             }
             writer.close();
         } else {
             LOG.error("Failed to serve the connection from {}", address(), cause);
-            refusals.accept("bug");
-            close(ReasonCode.UNSPECIFIED_ERROR, "internal error");
+            refuse("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
         }
     }
 

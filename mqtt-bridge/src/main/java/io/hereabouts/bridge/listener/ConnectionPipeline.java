@@ -17,7 +17,6 @@ import io.netty.handler.ssl.SslHandler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -40,7 +39,7 @@ final class ConnectionPipeline {
     private final Duration publishTimeout;
     private final Supplier<SslContext> tls;
     private final InstantSource clock;
-    private final Consumer<String> refusals;
+    private final ConnectionHandler.RefusalListener refusals;
     private final BiConsumer<ConnectPacket, Transport> edge;
     private final ConnectedClients clients;
     private final SharedBudget unauthenticatedMemory = new SharedBudget(UnauthenticatedBytes.SHARED_BYTES);
@@ -50,7 +49,7 @@ final class ConnectionPipeline {
     /**
      * @param publishTimeout how long a PUBLISH may wait for Kafka before its client is disconnected
      * @param tls returns the current keys; called only for encrypted listeners
-     * @param refusals counts a connection that the listener has closed, by the reason
+     * @param refusals is told of each connection that the listener closes
      * @param edge receives each valid CONNECT, on the connection's event loop
      */
     ConnectionPipeline(
@@ -60,7 +59,7 @@ final class ConnectionPipeline {
             Duration publishTimeout,
             Supplier<SslContext> tls,
             InstantSource clock,
-            Consumer<String> refusals,
+            ConnectionHandler.RefusalListener refusals,
             BiConsumer<ConnectPacket, Transport> edge) {
         this.listeners = listeners;
         this.hasSecurityFile = hasSecurityFile;
@@ -100,6 +99,10 @@ final class ConnectionPipeline {
     void install(Channel channel, MqttListener kind) {
         channel.config().setRecvByteBufAllocator(READ_SIZES);
         ChannelPipeline pipeline = channel.pipeline();
+        var decoder = new MqttDecoder(maxPacketBytes, MAX_CLIENT_ID);
+        var framer = new PacketFramer(maxPacketBytes, decoder);
+        var handler = new ConnectionHandler(
+                channel, framer, new InboundMemory(inboundMemory), clients, publishTimeout, clock, refusals, edge);
 
         // These handlers see the bytes of the socket.
         pipeline.addLast(new LingeringClose(), StrictPause.INSTANCE);
@@ -107,7 +110,8 @@ final class ConnectionPipeline {
 
         // These handlers remove the protocols that carry MQTT.
         if (listeners.proxyProtocol()) {
-            pipeline.addLast(ProxyHeaderHandler.withDecoders(() -> refusals.accept("no_proxy_header")));
+            pipeline.addLast(ProxyHeaderHandler.withDecoders(
+                    () -> handler.report("no_proxy_header", "mqtt.proxy-protocol requires a PROXY header")));
         }
         if (Listeners.isEncrypted(kind)) {
             pipeline.addLast(newTlsHandler(channel));
@@ -115,18 +119,19 @@ final class ConnectionPipeline {
         if (kind == MqttListener.WEBSOCKET || kind == MqttListener.SECURE_WEBSOCKET) {
             pipeline.addLast(new HttpServerCodec(), new HttpObjectAggregator(/* maxContentLength= */ 0));
             if (!hasSecurityFile) {
-                pipeline.addLast(new LocalPagesOnly(() -> refusals.accept("origin")));
+                pipeline.addLast(new LocalPagesOnly(
+                        () -> handler.report("origin", "only pages from localhost may connect; set security.file")));
             }
-            pipeline.addLast(new MqttOverWebSocket(listeners.path()));
+            pipeline.addLast(new MqttOverWebSocket(
+                    listeners.path(),
+                    () -> handler.report(
+                            "websocket", "this port expects a WebSocket handshake for " + listeners.path())));
         }
 
         // These handlers turn the stream of bytes into valid packets.
-        var decoder = new MqttDecoder(maxPacketBytes, MAX_CLIENT_ID);
-        var framer = new PacketFramer(maxPacketBytes, decoder);
         pipeline.addLast(framer, decoder, MqttEncoder.INSTANCE, new PacketReader(new TopicAliases(aliasMemory)));
 
         // This handler passes the packets to the edge, and sends the edge's answers and deliveries.
-        pipeline.addLast(new ConnectionHandler(
-                channel, framer, new InboundMemory(inboundMemory), clients, publishTimeout, clock, refusals, edge));
+        pipeline.addLast(handler);
     }
 }

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocket08FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -35,7 +36,10 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
      */
     static final int MAX_FRAME_BYTES = 2 * EdgeConfig.MAX_PACKET;
 
-    MqttOverWebSocket(String path) {
+    private final Runnable onRefusal;
+
+    /** @param onRefusal runs if the handshake is invalid, or has another path */
+    MqttOverWebSocket(String path, Runnable onRefusal) {
         super(WebSocketServerProtocolConfig.newBuilder()
                 .websocketPath(path)
                 // The URL may have a query.
@@ -46,6 +50,7 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
                 // The decoder's Close frame would bypass this handler, which would then send a second one.
                 .closeOnProtocolViolation(false)
                 .build());
+        this.onRefusal = onRefusal;
     }
 
     @Override
@@ -53,6 +58,7 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
         if (message instanceof HttpRequest) {
             // The handshake has not taken the request, because it has another path.
             ReferenceCountUtil.release(message);
+            onRefusal.run();
             ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NOT_FOUND))
                     .addListener(ChannelFutureListener.CLOSE);
         } else {
@@ -78,6 +84,8 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
         if (cause instanceof CorruptedWebSocketFrameException violation) {
             write(ctx, new CloseWebSocketFrame(violation.closeStatus()), ctx.newPromise());
             ctx.flush();
+        } else if (cause instanceof WebSocketHandshakeException) {
+            onRefusal.run();
         }
         super.exceptionCaught(ctx, cause);
     }

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.security.RefusalLog;
 import io.hereabouts.runtime.ops.AddressAdvice;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.runtime.settings.WatchedFile;
@@ -60,7 +61,7 @@ public final class MqttServer implements AutoCloseable {
      * @throws IllegalStateException if an address is in use, or a keystore is invalid; the message names the setting
      */
     public static MqttServer start(
-            EdgeConfig config, InstantSource clock, EdgeMetrics metrics, Connections connections) {
+            EdgeConfig config, InstantSource clock, EdgeMetrics metrics, RefusalLog refusals, Connections connections) {
         var server = new MqttServer(config);
         Listeners listeners = config.listeners();
         var pipeline = new ConnectionPipeline(
@@ -70,7 +71,10 @@ public final class MqttServer implements AutoCloseable {
                 config.edgeSettings().publishTimeout(),
                 () -> server.tls.orElseThrow().content(),
                 clock,
-                reason -> metrics.refused("connection", reason),
+                (sender, reason, detail) -> {
+                    metrics.refused("connection", reason);
+                    refusals.refused(sender, "connection", reason, detail);
+                },
                 connections::connect);
         try {
             listeners.ports().forEach((kind, port) -> server.bind(listeners.host(), port, kind, pipeline));

@@ -206,7 +206,7 @@ final class PacketFramer extends ByteToMessageDecoder {
         int nameLength = connect.isReadable(Short.BYTES) ? connect.readUnsignedShort() : 0;
         String name = connect.isReadable(nameLength + 1) ? connect.readString(nameLength, StandardCharsets.UTF_8) : "";
         if (!name.equals("MQTT") && !name.equals("MQIsdp")) {
-            throw malformed("the protocol name is not MQTT");
+            throw malformed("the protocol name is not MQTT; does the client use TLS on a port without TLS?");
         }
         int sent = connect.getUnsignedByte(connect.readerIndex());
         int level = sent & ~BRIDGE_BIT;

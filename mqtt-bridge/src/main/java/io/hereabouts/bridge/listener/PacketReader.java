@@ -73,6 +73,9 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
     /** The estimated memory of a decoded packet, topic filter or user property, apart from its text. */
     private static final long OBJECT_BYTES = 128;
 
+    /** The user event that names the sender of a CONNECT before that packet is checked, for the log of a refusal. */
+    record ClaimedNames(String client, String user) {}
+
     private final TopicAliases aliases;
     private @Nullable MqttProtocol protocol;
 
@@ -97,6 +100,10 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
     protected void channelRead0(ChannelHandlerContext ctx, MqttMessage packet) {
         if (packet.decoderResult().isFailure()) {
             throw explain(packet.decoderResult().cause());
+        }
+        if (packet.payload() instanceof MqttConnectPayload connect) {
+            ctx.fireUserEventTriggered(
+                    new ClaimedNames(connect.clientIdentifier(), Objects.requireNonNullElse(connect.userName(), "")));
         }
         MqttMessageType type = packet.fixedHeader().messageType();
         ctx.fireChannelRead(

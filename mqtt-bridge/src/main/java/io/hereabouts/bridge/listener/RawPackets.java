@@ -23,9 +23,11 @@ import static io.netty.handler.codec.mqtt.MqttProperties.USER_PROPERTY;
 import static io.netty.handler.codec.mqtt.MqttProperties.WILL_DELAY_INTERVAL;
 
 import io.hereabouts.bridge.packet.MqttProtocol;
+import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import java.nio.charset.StandardCharsets;
 
 /**
  * The checks of a packet that need its bytes. Netty's decoder would lose these faults: for example, it keeps only the
@@ -160,7 +162,8 @@ final class RawPackets {
         // Netty's decoder refuses wildcards too, but like a malformed packet.
         int length = packet.readUnsignedShort();
         if (packet.bytesBefore(length, (byte) '+') >= 0 || packet.bytesBefore(length, (byte) '#') >= 0) {
-            throw new InvalidPacketException(ReasonCode.TOPIC_NAME_INVALID, "the topic name has a wildcard");
+            String topic = Excerpt.of(packet.readString(length, StandardCharsets.UTF_8), /* maxLength= */ 80);
+            throw new InvalidPacketException(ReasonCode.TOPIC_NAME_INVALID, "the topic name has a wildcard: " + topic);
         }
         checkProperties(packet.skipBytes(length + (hasPacketId ? Short.BYTES : 0)), Section.PUBLISH, isMqtt5);
     }

@@ -42,6 +42,7 @@ public final class Security {
     private final Optional<AccessControl> access;
     private final EntitySource entities;
     private final Audit audit;
+    private final RefusalLog refusals;
     private final SharedBudget connections;
 
     /**
@@ -106,6 +107,7 @@ public final class Security {
         boolean isLimited = maxConnections > 0 && config.security().isPresent();
         this.connections = new SharedBudget(isLimited ? maxConnections : Long.MAX_VALUE);
         this.audit = new Audit(loop.clock());
+        this.refusals = new RefusalLog(audit, new Audit(loop.clock()), loop.clock(), System::nanoTime);
         var authorized = new AuthorizedInterests(interests);
         // This task withdraws the interests in the security file's neighborhoods. Resources are closed in reverse
         // order, so it runs when the file is no longer watched, and no reload can request them again.
@@ -138,6 +140,10 @@ public final class Security {
     /** Returns the budget that divides {@code mqtt.max-connections} among users. The listener enforces the total. */
     public SharedBudget connections() {
         return connections;
+    }
+
+    public RefusalLog refusals() {
+        return refusals;
     }
 
     public Audit audit() {

@@ -51,7 +51,7 @@ class ConnectedClientsTest {
         assertThat(first.events()).containsExactly("closed");
         assertThat(second.accept().written()).containsExactly("CONNACK");
         assertThat(edge.open(connect("other")).admit().written()).containsExactly("CONNACK QUOTA_EXCEEDED");
-        assertThat(edge.refusals).containsExactly("max_connections");
+        assertThat(edge.refusals).containsExactly("taken_over", "max_connections");
 
         second.socket.closeByClient();
 

@@ -218,4 +218,11 @@ class ConnectionHandlerTest {
 
         assertThat(edge.refusals).isEmpty();
     }
+
+    @Test
+    void shouldReportAWebSocketHandshakeWithAnotherPath() {
+        edge.open(MqttListener.WEBSOCKET).send(ClientBytes.ascii("GET /ws HTTP/1.1\r\n\r\n"));
+
+        assertThat(edge.refusals).containsExactly("websocket");
+    }
 }

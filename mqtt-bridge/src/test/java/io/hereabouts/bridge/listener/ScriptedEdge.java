@@ -53,7 +53,7 @@ final class ScriptedEdge implements AutoCloseable {
                 PUBLISH_TIMEOUT,
                 ScriptedEdge::tlsWithoutKeys,
                 () -> Instant.EPOCH,
-                refusals::add,
+                (sender, reason, detail) -> refusals.add(reason),
                 (packet, transport) -> connections.forEach(each -> each.connectedIfOwn(packet, transport)));
     }
 

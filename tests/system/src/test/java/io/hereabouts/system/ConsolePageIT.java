@@ -162,6 +162,19 @@ class ConsolePageIT {
     }
 
     @Test
+    void shouldShowARefusedClientAsText() {
+        MqttTestClient.builder(port, "<b>lamp</b>")
+                .credentials("guest", "wrong")
+                .build()
+                .tryConnect();
+
+        openAs("admin", "Operations");
+
+        browser.sees("#refusals", "<b>lamp</b>");
+        browser.sees("#refusals", "wrong password");
+    }
+
+    @Test
     void shouldTurnThePagesOfClientsAndSubscriptions() {
         try (Started clients = new Started()) {
             List<MqttTestClient> all = IntStream.range(10, 36)

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param lag the number of deliveries in Kafka that the edge has not read yet
  * @param dropped the number of dropped messages for each reason
  * @param fieldEdges the field edges that use this edge as their uplink
+ * @param refusals the latest refusals of the last hour, the newest first
  */
 public record EdgeSummary(
         String id,
@@ -28,7 +29,19 @@ public record EdgeSummary(
         @Nullable Long delivered,
         @Nullable Long lag,
         Map<String, Long> dropped,
-        List<Field> fieldEdges) {
+        List<Field> fieldEdges,
+        List<Refusal> refusals) {
+
+    /**
+     * The packets or connections of one client that the edge has refused for the same reason. All texts are shortened
+     * and escaped, so they are safe to print.
+     *
+     * @param at the time of the latest refusal, in ISO 8601
+     * @param client the client id; empty if the edge has not read one
+     * @param reason the tag {@code reason} of the metric {@code hereabouts.edge.refused}
+     * @param detail explains the latest refusal
+     */
+    public record Refusal(String at, long count, String client, String address, String reason, String detail) {}
 
     /**
      * A field edge that has a session on an ordinary edge, which is its uplink to Kafka.
@@ -57,6 +70,7 @@ public record EdgeSummary(
                 null,
                 null,
                 Map.of(),
+                List.of(),
                 List.of());
     }
 }

@@ -181,7 +181,8 @@ public final class AccessControl implements AutoCloseable {
      * @param aclDigest the {@linkplain Acl#digest digest} that is stored with the session
      */
     public boolean hasSameAcl(Admission admission, String aclDigest) {
-        return aclOfRoles(admission).filter(Acl::hasGrants)
+        return aclOfRoles(admission)
+                .filter(Acl::hasGrants)
                 .filter(acl -> acl.digest(admission.user()).equals(aclDigest))
                 .isPresent();
     }

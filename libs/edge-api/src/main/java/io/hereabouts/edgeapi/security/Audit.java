@@ -124,16 +124,25 @@ public final class Audit {
 
     /** Quotes, escapes and shortens text from a client, so that the text cannot forge a line in the log. */
     public static String quoted(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
+        return '"' + escaped(text) + '"';
+    }
+
+    /** Escapes and shortens text from a client, so that the text can neither begin a line nor control a terminal. */
+    public static String escaped(String text) {
+        StringBuilder escaped = new StringBuilder();
         text.chars().limit(MAX_CHARACTERS).forEach(c -> {
             if (c == '"' || c == '\\') {
-                quoted.append('\\').append((char) c);
-            } else if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029 || Character.isSurrogate((char) c)) {
-                quoted.append(String.format("\\u%04x", c));
+                escaped.append('\\').append((char) c);
+            } else if (Character.isISOControl(c)
+                    || Character.getType(c) == Character.FORMAT
+                    || c == 0x2028
+                    || c == 0x2029
+                    || Character.isSurrogate((char) c)) {
+                escaped.append(String.format("\\u%04x", c));
             } else {
-                quoted.append((char) c);
+                escaped.append((char) c);
             }
         });
-        return quoted.append(text.length() > MAX_CHARACTERS ? "\"…" : "\"").toString();
+        return escaped.append(text.length() > MAX_CHARACTERS ? "…" : "").toString();
     }
 }

@@ -1,0 +1,110 @@
+package io.hereabouts.bridge.security;
+
+import io.hereabouts.edgeapi.admin.EdgeSummary.Refusal;
+import io.hereabouts.edgeapi.security.Audit;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells the operator about refused packets and closed connections, because MQTT 3 cannot tell the client, and few
+ * devices show the reason strings of MQTT 5. It writes the refusals to the audit log, and keeps the latest
+ * {@value #MAX_ENTRIES} for {@code doctor} and the console. Thread-safe.
+ */
+public final class RefusalLog {
+
+    private static final int MAX_ENTRIES = 50;
+
+    /** The limit on entries with the same address and reason, so that random client ids do not displace all others. */
+    private static final int MAX_SIMILAR = 5;
+
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration MAX_AGE = Duration.ofHours(1);
+
+    /** The reasons that apply to all clients at once. The edge logs these conditions, and not each affected client. */
+    private static final Set<String> OUTAGES = Set.of("kafka_down", "journal_full", "stopping");
+
+    /** The sender of a refused packet. The client id and the user name are empty if they are unknown. */
+    public record Sender(String client, String user, String address) {}
+
+    private record Key(String client, String address, String reason) {}
+
+    private record Entry(Refusal refusal, long refusedAtNanos, long loggedAtNanos) {}
+
+    private final Audit denials;
+
+    /** A second log with its own rate limit, so that faulty devices cannot suppress the lines about denied access. */
+    private final Audit faults;
+
+    private final InstantSource clock;
+    private final LongSupplier nanoTime;
+
+    /** The entries in the order of their latest refusals. */
+    private final Map<Key, Entry> entries = new LinkedHashMap<>();
+
+    RefusalLog(Audit denials, Audit faults, InstantSource clock, LongSupplier nanoTime) {
+        this.denials = denials;
+        this.faults = faults;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Records and logs a denial of access. The parameters are those of {@link Audit#denied}. */
+    public void denied(Sender sender, String packet, String reason, String detail) {
+        remember(sender, reason, detail);
+        denials.denied(packet, sender.client(), sender.user(), sender.address(), reason, detail);
+    }
+
+    /** Records any other refusal. If the sender is refused again for this reason, only one line a minute is logged. */
+    public void refused(Sender sender, String packet, String reason, String detail) {
+        if (!OUTAGES.contains(reason) && remember(sender, reason, detail)) {
+            faults.denied(packet, sender.client(), sender.user(), sender.address(), reason, detail);
+        }
+    }
+
+    /** Adds or updates an entry, and returns whether a line in the log is due. */
+    private synchronized boolean remember(Sender sender, String reason, String detail) {
+        long now = nanoTime.getAsLong();
+        var key = new Key(Audit.escaped(sender.client()), sender.address(), reason);
+        Entry earlier = entries.remove(key);
+        if (earlier == null) {
+            evictFor(key);
+        }
+        long count = earlier == null ? 1 : earlier.refusal().count() + 1;
+        var refusal = new Refusal(
+                clock.instant().toString(), count, key.client(), key.address(), reason, Audit.escaped(detail));
+        if (earlier != null && now - earlier.loggedAtNanos() < LOG_INTERVAL.toNanos()) {
+            entries.put(key, new Entry(refusal, now, earlier.loggedAtNanos()));
+            return false;
+        }
+        entries.put(key, new Entry(refusal, now, now));
+        return true;
+    }
+
+    private void evictFor(Key added) {
+        List<Key> similar = entries.keySet().stream()
+                .filter(key ->
+                        key.address().equals(added.address()) && key.reason().equals(added.reason()))
+                .toList();
+        if (similar.size() >= MAX_SIMILAR) {
+            entries.remove(similar.get(0));
+        } else if (entries.size() >= MAX_ENTRIES) {
+            entries.remove(entries.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the latest refusals of the last hour, the newest first. */
+    public synchronized List<Refusal> recent() {
+        entries.values().removeIf(entry -> nanoTime.getAsLong() - entry.refusedAtNanos() > MAX_AGE.toNanos());
+        List<Refusal> recent = new ArrayList<>();
+        entries.values().forEach(entry -> recent.add(entry.refusal()));
+        Collections.reverse(recent);
+        return recent;
+    }
+}

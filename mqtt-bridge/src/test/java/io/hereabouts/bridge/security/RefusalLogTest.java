@@ -1,0 +1,65 @@
+package io.hereabouts.bridge.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.CapturedLog;
+import io.hereabouts.edgeapi.admin.EdgeSummary.Refusal;
+import io.hereabouts.edgeapi.security.Audit;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class RefusalLogTest {
+
+    @AutoClose
+    private final CapturedLog audit = new CapturedLog(Audit.LOGGER);
+
+    private Duration now = Duration.ZERO;
+    private final RefusalLog log = new RefusalLog(
+            new Audit(() -> Instant.EPOCH), new Audit(() -> Instant.EPOCH), () -> Instant.EPOCH, () -> now.toNanos());
+
+    private void refuse(String client, String address) {
+        log.refused(new RefusalLog.Sender(client, "", address), "connection", "invalid_packet", "by " + client);
+    }
+
+    @Test
+    void shouldLogARepeatedRefusalOnceAMinuteAndForgetItAfterAnHour() {
+        for (int second = 0; second < 100; second++) {
+            now = Duration.ofSeconds(second);
+            refuse("lamp", "10.0.0.1");
+        }
+
+        assertThat(audit.lines()).hasSize(2);
+        assertThat(log.recent()).extracting(Refusal::count).containsExactly(100L);
+        now = now.plusMinutes(61);
+        assertThat(log.recent()).isEmpty();
+    }
+
+    @Test
+    void shouldHideNeitherOtherAddressesNorDenialsDuringAFlood() {
+        refuse("lamp", "10.0.0.1");
+        for (int i = 0; i < 1_000; i++) {
+            refuse("random-" + i, "10.0.0.2");
+        }
+        log.denied(new RefusalLog.Sender("thief", "", "10.0.0.2"), "connect", "bad_credentials", "");
+
+        assertThat(log.recent())
+                .extracting(Refusal::client)
+                .startsWith("thief", "random-999")
+                .endsWith("lamp");
+        assertThat(audit.lines()).hasSize(51).last().asString().contains("thief");
+    }
+
+    @Test
+    void shouldKeepOnlyAFewShortAndPrintableEntries() {
+        String rightToLeft = Character.toString(0x202E);
+        for (int i = 0; i < 200; i++) {
+            refuse("\r\n\033[2J" + rightToLeft + "x".repeat(60_000), "10.0.0." + i);
+        }
+
+        assertThat(log.recent()).hasSize(50).allMatch(refusal -> refusal.toString()
+                .matches("[ -~…]{1,500}"));
+        assertThat(audit.lines()).isNotEmpty().allMatch(line -> line.matches("[ -~…]{1,500}"));
+    }
+}
