@@ -19,6 +19,7 @@ import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.services.Tokens;
 import java.nio.charset.StandardCharsets;
@@ -98,6 +99,25 @@ class SecurityIT {
                             .tryConnect())
                     .isEqualTo(0x87);
             secured.connected("of-alice", "alice").close();
+        } finally {
+            secured.apply(secured.text());
+        }
+    }
+
+    @Test
+    void shouldDelayMessagesUntilTheRateLimitOfTheRoleIsLifted() throws Exception {
+        String unlimited = secured.text();
+        secured.apply(unlimited.replace("driver:\n", "driver:\n    messages-per-second: 0.001\n"));
+        try (RawMqtt slowed = new RawMqtt(secured.edge.port(), "127.0.0.1")) {
+            slowed.send("CONNECT { 'MQTT' 05 C2 0000 {} 'slowed' 'bob' 'secret' }");
+            assertThat(slowed.answer()).isEqualTo("CONNACK 00");
+
+            // Without the limit, the refusal of the second PUBLISH would precede the PINGRESP.
+            slowed.send("PUBLISH { 'forbidden' {} } PUBLISH-QOS1 { 'forbidden' 0001 {} } PINGREQ {}");
+            assertThat(slowed.answer()).startsWith("PINGRESP");
+
+            secured.apply(unlimited);
+            assertThat(slowed.answer()).isEqualTo("PUBACK 87");
         } finally {
             secured.apply(secured.text());
         }

@@ -94,6 +94,7 @@ final class Authenticator {
         Admission admission = before.admission();
         Optional<Acl> acl = access.reauthorize(admission);
         if (acl.equals(Optional.of(before.acl()))) {
+            connection.updateRateLimit();
             return;
         }
         refusals.countAndLog(

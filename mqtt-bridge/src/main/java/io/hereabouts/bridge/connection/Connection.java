@@ -80,6 +80,12 @@ final class Connection implements ClientConnection, Transport.Listener {
         onClose.add(task);
     }
 
+    /** Applies the client's current rate limit. The lock keeps an older limit from overtaking a newer one. */
+    synchronized void updateRateLimit() {
+        transport.limitRate(
+                security.access().orElseThrow().rateLimit(client.admission().orElseThrow()));
+    }
+
     /** Disconnects a client that has lost its grants, and ends its session whatever the Session Expiry Interval is. */
     void endSession(ReasonCode code, String reason) {
         endsSession = true;

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.connection;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.publish.Backpressure;
+import io.hereabouts.edgeapi.security.RateLimit;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -53,6 +54,9 @@ public interface Transport {
 
     /** Allows packets that exceed {@code mqtt.max-packet} by this many bytes. Call it just before {@link #accept}. */
     void raisePacketLimit(int bytes);
+
+    /** Slows the client's PUBLISH packets down to this rate, in place of any earlier limit. */
+    void limitRate(RateLimit limit);
 
     /**
      * Sends a successful CONNACK, and from then on passes the client's packets to {@code publishes} and

@@ -10,6 +10,7 @@ import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.security.RefusalLog;
+import io.hereabouts.edgeapi.security.RateLimit;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -89,6 +90,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     private final PacketFramer framer;
     private final InboundMemory memory;
     private final ConnectionWriter writer;
+    private final PublishRate rate;
     private final ConnectedClients clients;
     private final Duration publishTimeout;
     private final InstantSource clock;
@@ -120,6 +122,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
         this.memory = memory;
         memory.include(framer);
         this.writer = new ConnectionWriter(channel);
+        this.rate = new PublishRate(channel.eventLoop());
         this.clients = clients;
         this.publishTimeout = publishTimeout;
         this.clock = clock;
@@ -280,6 +283,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     }
 
     @Override
+    public void limitRate(RateLimit limit) {
+        writer.executeIfOpen(() -> rate.limitTo(limit));
+    }
+
+    @Override
     public void accept(
             boolean sessionPresent,
             Backpressure.Publisher publisher,
@@ -294,7 +302,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             var outgoing = new OutgoingPublishes(
                     loop, writer, Objects.requireNonNull(listener)::acknowledged, agreed.receiveMaximum(), clock);
             var requests = new RequestOrder(
-                    framer, writer, keepAlive, publisher, incoming, subscriptions, this::checkMemory, this::clientLeft);
+                    framer,
+                    writer,
+                    keepAlive,
+                    rate,
+                    publisher,
+                    incoming,
+                    subscriptions,
+                    this::checkMemory,
+                    this::clientLeft);
             accepted = new Accepted(keepAlive, requests, incoming, outgoing);
             state = State.ACCEPTED;
             channel.pipeline().remove(UnauthenticatedBytes.class);

@@ -27,8 +27,12 @@ sealed interface Inbound {
     record Connect(ConnectPacket packet, boolean hasAssignedId, int keepAliveSeconds, boolean wantsProblemInformation)
             implements Inbound {}
 
-    /** A PUBLISH. Its {@code packetId} has no meaning at QoS 0. */
-    record Publish(int packetId, ApplicationMessage message, long bytes) implements Request {}
+    /**
+     * A PUBLISH. Its {@code packetId} has no meaning at QoS 0.
+     *
+     * @param packetBytes the Remaining Length, plus the length of a topic name that a Topic Alias has replaced
+     */
+    record Publish(int packetId, ApplicationMessage message, long bytes, int packetBytes) implements Request {}
 
     /** A PUBACK, PUBREC or PUBCOMP. */
     record Acknowledge(MqttMessageType type, Acknowledgement acknowledgement) implements Inbound {}

@@ -205,7 +205,8 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
         String topic = aliases.resolve(sent, properties.number(TOPIC_ALIAS));
         var message = message(topic, qos, header.isRetain(), ByteBufUtil.getBytes(publish.payload()), properties);
         long bytes = memory(publish, message.properties().all().size()) + topic.length() - sent.length();
-        return new Inbound.Publish(publish.variableHeader().packetId(), message, bytes);
+        int packetBytes = header.remainingLength() + topic.length() - sent.length();
+        return new Inbound.Publish(publish.variableHeader().packetId(), message, bytes, packetBytes);
     }
 
     private static ApplicationMessage message(

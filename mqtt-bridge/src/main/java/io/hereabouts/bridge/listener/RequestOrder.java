@@ -12,8 +12,8 @@ import java.util.Deque;
  * <p>Consecutive SUBSCRIBE or UNSUBSCRIBE packets are passed on without waiting, so that they share commits to Kafka.
  * Until they are answered, the client's other requests are held back. For example, a client that subscribes and then
  * publishes without waiting for the SUBACK receives its own message. Requests also wait behind a PUBLISH that
- * {@link Backpressure} delays. PINGREQ packets and acknowledgements are not requests, and overtake the waiting ones.
- * Confined to the connection's event loop.
+ * {@link Backpressure} or {@link PublishRate} delays. PINGREQ packets and acknowledgements are not requests, and
+ * overtake the waiting ones. Confined to the connection's event loop.
  */
 final class RequestOrder {
 
@@ -38,6 +38,7 @@ final class RequestOrder {
     private final PacketFramer framer;
     private final ConnectionWriter writer;
     private final KeepAlive keepAlive;
+    private final PublishRate rate;
     private final Backpressure.Publisher publisher;
     private final IncomingPublishes publishes;
     private final SubscribeIntake subscriptions;
@@ -57,6 +58,7 @@ final class RequestOrder {
             PacketFramer framer,
             ConnectionWriter writer,
             KeepAlive keepAlive,
+            PublishRate rate,
             Backpressure.Publisher publisher,
             IncomingPublishes publishes,
             SubscribeIntake subscriptions,
@@ -65,6 +67,7 @@ final class RequestOrder {
         this.framer = framer;
         this.writer = writer;
         this.keepAlive = keepAlive;
+        this.rate = rate;
         this.publisher = publisher;
         this.publishes = publishes;
         this.subscriptions = subscriptions;
@@ -103,6 +106,9 @@ final class RequestOrder {
         if (unansweredBytes > 0) {
             return unansweredType.isInstance(request) && unansweredBytes < MAX_UNANSWERED_BYTES;
         }
+        if (request instanceof Inbound.Publish && rate.delays(() -> writer.executeIfOpen(this::processHeld))) {
+            return false;
+        }
         if (request instanceof Inbound.Publish && !awaitsTurn && !publisher.tryAcquire(request.bytes())) {
             awaitsTurn = true;
             publisher.awaitTurn(
@@ -117,6 +123,7 @@ final class RequestOrder {
 
     private void process(Inbound.Request request) {
         if (request instanceof Inbound.Publish publish) {
+            rate.charge(publish.packetBytes());
             publishes.receive(publish);
         } else if (request instanceof Inbound.Subscribe subscribe) {
             awaitAnswer(request);

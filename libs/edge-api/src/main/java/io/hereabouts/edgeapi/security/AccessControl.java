@@ -243,6 +243,11 @@ public final class AccessControl implements AutoCloseable {
                 : Optional.empty();
     }
 
+    /** Returns the rate limit that results from the current roles of a client. */
+    public RateLimit rateLimit(Admission admission) {
+        return file.content().rateLimit(admission);
+    }
+
     List<Role> roles(Admission admission) {
         return Authentication.definedRoles(file.content(), admission);
     }

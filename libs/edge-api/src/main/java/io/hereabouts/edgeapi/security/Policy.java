@@ -87,6 +87,10 @@ record Policy(
         return has(admission, Permission.READ_WORLD) || names(admission, neighborhood);
     }
 
+    RateLimit rateLimit(Admission admission) {
+        return rolesOf(admission).map(Role::rateLimit).reduce(RateLimit.NONE, RateLimit::max);
+    }
+
     boolean has(Admission admission, Permission permission) {
         return rolesOf(admission).anyMatch(role -> role.permissions().contains(permission));
     }

@@ -15,7 +15,12 @@ import java.util.Set;
  *
  * @param relays whether clients with this role may connect as field edges
  */
-record Role(List<PublishGrant> publish, List<SubscribeGrant> subscribe, boolean relays, Set<Permission> permissions) {
+record Role(
+        List<PublishGrant> publish,
+        List<SubscribeGrant> subscribe,
+        boolean relays,
+        Set<Permission> permissions,
+        RateLimit rateLimit) {
 
     /**
      * An entry under {@code publish} in a role.

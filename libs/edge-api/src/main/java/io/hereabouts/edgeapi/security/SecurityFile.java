@@ -1,5 +1,6 @@
 package io.hereabouts.edgeapi.security;
 
+import com.google.common.primitives.Doubles;
 import io.hereabouts.edgeapi.security.Policy.User;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.geofence.Location;
@@ -128,8 +129,19 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         }
         boolean relays = written.flag("relays");
         Set<Permission> permissions = Set.copyOf(written.allParsed("permissions", Permission::parse));
+        var rateLimit = new RateLimit(
+                written.parsed("messages-per-second", SecurityFile::rate).orElse(0.0),
+                written.parsed("bytes-per-second", SecurityFile::rate).orElse(0.0));
         written.refuseUnknownKeys();
-        return new Role(publish, subscribe, relays, permissions);
+        return new Role(publish, subscribe, relays, permissions, rateLimit);
+    }
+
+    private static double rate(String text) {
+        Double rate = Doubles.tryParse(text);
+        if (rate == null || !Double.isFinite(rate) || rate <= 0) {
+            throw new IllegalArgumentException("is '" + text + "', expected a number above 0");
+        }
+        return rate;
     }
 
     private static SubscribeScope within(StrictObject grant, Map<String, NeighborhoodDescriptor> named) {

@@ -258,4 +258,22 @@ class SecurityFileTest {
 
         assertThatThrownBy(() -> parse(file)).hasMessageContaining("moving stage");
     }
+
+    @Test
+    void shouldApplyTheHighestRateLimitsThatTheRolesSet() throws Exception {
+        Policy policy = parse(
+                """
+                anonymous: {roles: [slow, fast, other]}
+                roles:
+                  slow: {messages-per-second: 0.5, bytes-per-second: 1000}
+                  fast: {messages-per-second: 20}
+                  other: {}
+                """);
+        var anonymous = new Admission(
+                new Identity("c", Optional.empty()), new Admission.Anonymous(), Set.of(), Optional.empty());
+
+        assertThat(policy.rateLimit(anonymous)).isEqualTo(new RateLimit(20, 1_000));
+        assertThatThrownBy(() -> parse("roles: {a: {messages-per-second: 0, bytes-per-second: 1kB}}"))
+                .hasMessageContainingAll("'0', expected a number above 0", "'1kB'");
+    }
 }
