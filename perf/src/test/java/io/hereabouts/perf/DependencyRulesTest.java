@@ -7,6 +7,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -73,7 +75,9 @@ class DependencyRulesTest {
             .resideInAPackage("io.hereabouts.field.overlay..")
             .should()
             .dependOnClassesThat(resideInAPackage("io.hereabouts..")
-                    .and(resideOutsideOfPackages("io.hereabouts.field.overlay..", "io.hereabouts.model..")));
+                    .and(resideOutsideOfPackages("io.hereabouts.field.overlay..", "io.hereabouts.model.."))
+                    // The overlay's port has the same protection against floods as the MQTT ports.
+                    .and(DescribedPredicate.not(JavaClass.Predicates.simpleName("SocketLimit"))));
 
     @ArchTest
     static final ArchRule fieldEdgeHasNoKafkaClient = noClasses()

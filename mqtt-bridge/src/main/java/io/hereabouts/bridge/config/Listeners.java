@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.config;
 
+import io.hereabouts.runtime.http.FileDescriptors;
 import io.hereabouts.runtime.ops.AddressAdvice;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
@@ -21,7 +22,8 @@ import java.util.Optional;
  * @param ports the port for each kind of listener; 0 for any free port
  * @param path the URL path for MQTT over WebSocket
  * @param tls required if one of the listeners is encrypted
- * @param maxConnections the limit on the connections of all listeners together; 0 for no limit
+ * @param maxConnections the limit on the connections of all listeners together; 0 if only the file descriptors
+ *     limit them
  * @param proxyProtocol whether each connection must begin with a PROXY header, which names the client's address
  */
 public record Listeners(
@@ -205,5 +207,10 @@ public record Listeners(
             problems.add(key + " is '" + file + "', which cannot be read");
             return Optional.empty();
         }
+    }
+
+    /** Returns the effective limit on clients: {@link #maxConnections}, or less if file descriptors are lacking. */
+    public int maxClients() {
+        return Math.min(maxConnections > 0 ? maxConnections : Integer.MAX_VALUE, FileDescriptors.forMqttClients());
     }
 }

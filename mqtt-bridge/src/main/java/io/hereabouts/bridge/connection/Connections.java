@@ -275,7 +275,7 @@ public final class Connections implements AutoCloseable {
             connection.refuse(
                     "many_connections",
                     ReasonCode.QUOTA_EXCEEDED,
-                    "the user has reached its share of mqtt.max-connections");
+                    "the user has reached its share of mqtt.max-connections or of ulimit -n");
             return;
         }
         connection.onClose(() -> security.connections().add(user, -1));

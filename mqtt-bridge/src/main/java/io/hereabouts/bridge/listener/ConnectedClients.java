@@ -17,7 +17,7 @@ final class ConnectedClients {
     private final int limit;
     private final Map<String, Entry> byId = new HashMap<>();
 
-    /** @param limit the maximum number of client ids; 0 for no limit */
+    /** @param limit the maximum number of client ids */
     ConnectedClients(int limit) {
         this.limit = limit;
     }
@@ -33,7 +33,7 @@ final class ConnectedClients {
     synchronized Optional<CompletableFuture<Void>> add(
             String client, Runnable takeOver, CompletableFuture<Void> ended) {
         Entry earlier = byId.get(client);
-        if (earlier == null && limit > 0 && byId.size() >= limit) {
+        if (earlier == null && byId.size() >= limit) {
             return Optional.empty();
         }
         CompletableFuture<Void> free = earlier == null ? CompletableFuture.completedFuture(null) : earlier.gone();

@@ -157,6 +157,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             writer.useProtocol(protocol);
         } else if (event instanceof PacketReader.ClaimedNames claimed) {
             names = claimed;
+        } else if (event instanceof SocketLimit.Evicted && state != State.ENDED) {
+            report("no_connect", "too many connections have not sent their CONNECT");
         } else if (event instanceof HandshakeComplete) {
             memory.include(ctx.pipeline().get(WebSocket08FrameDecoder.class));
         }
@@ -174,6 +176,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     private void connect(Inbound.Connect connect) {
         ConnectPacket packet = connect.packet();
         state = State.AUTHENTICATING;
+        SocketLimit.protect(channel, true);
         connectTimeout.cancel(false);
         framer.pause(true);
         writer.useOptionsOf(connect);
@@ -257,7 +260,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             var free = clients.add(
                     Objects.requireNonNull(terms).client(), () -> writer.executeIfOpen(this::takenOver), ended);
             if (free.isEmpty()) {
-                refuse("max_connections", ReasonCode.QUOTA_EXCEEDED, "the edge has reached mqtt.max-connections");
+                refuse(
+                        "max_connections",
+                        ReasonCode.QUOTA_EXCEEDED,
+                        "the edge has reached mqtt.max-connections or ulimit -n");
                 return;
             }
             var unused = free.get()
@@ -439,6 +445,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             return;
         }
         state = State.ENDED;
+        SocketLimit.protect(channel, false);
         connectTimeout.cancel(false);
         framer.stop();
         try {

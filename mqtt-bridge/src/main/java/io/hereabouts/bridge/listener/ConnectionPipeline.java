@@ -69,7 +69,7 @@ final class ConnectionPipeline {
         this.clock = clock;
         this.refusals = refusals;
         this.edge = edge;
-        this.clients = new ConnectedClients(listeners.maxConnections());
+        this.clients = new ConnectedClients(listeners.maxClients());
     }
 
     private static AdaptiveRecvByteBufAllocator smallReads() {

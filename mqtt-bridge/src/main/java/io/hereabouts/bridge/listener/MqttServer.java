@@ -5,6 +5,7 @@ import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.security.RefusalLog;
+import io.hereabouts.runtime.http.FileDescriptors;
 import io.hereabouts.runtime.ops.AddressAdvice;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.runtime.settings.WatchedFile;
@@ -32,6 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The listening sockets of an edge, and the event loops that serve its MQTT connections. Thread-safe. */
 public final class MqttServer implements AutoCloseable {
@@ -39,6 +42,13 @@ public final class MqttServer implements AutoCloseable {
     private static final int PROBE_TIMEOUT_MILLIS = 2_000;
     private static final long SHUTDOWN_SECONDS = 5;
 
+    /** The heap for each connection without a CONNECT. Such a connection can fill about a quarter of it. */
+    private static final long HEAP_PER_WAITING_SOCKET = 8L * UnauthenticatedBytes.OWN_BYTES;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
+
+    private final SocketLimit sockets = new SocketLimit(
+            FileDescriptors.forMqttSockets(), (int) (Runtime.getRuntime().maxMemory() / HEAP_PER_WAITING_SOCKET));
     private final EventLoopGroup acceptor;
     private final EventLoopGroup eventLoops;
     private final Optional<WatchedFile<SslContext>> tls;
@@ -64,6 +74,11 @@ public final class MqttServer implements AutoCloseable {
             EdgeConfig config, InstantSource clock, EdgeMetrics metrics, RefusalLog refusals, Connections connections) {
         var server = new MqttServer(config);
         Listeners listeners = config.listeners();
+        if (listeners.maxConnections() > listeners.maxClients()) {
+            LOG.warn(
+                    "The file descriptors suffice for only {} of mqtt.max-connections; raise ulimit -n",
+                    listeners.maxClients());
+        }
         var pipeline = new ConnectionPipeline(
                 listeners,
                 config.security().isPresent(),
@@ -89,6 +104,7 @@ public final class MqttServer implements AutoCloseable {
         ChannelFuture bound = new ServerBootstrap()
                 .group(acceptor, eventLoops)
                 .channel(NioServerSocketChannel.class)
+                .handler(sockets)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childHandler(new ChannelInitializer<>() {

@@ -103,9 +103,8 @@ public final class Security {
             Interests interests,
             EntitySource entities) {
         this.strictEntities = config.edgeSettings().strictEntities();
-        int maxConnections = config.listeners().maxConnections();
-        boolean isLimited = maxConnections > 0 && config.security().isPresent();
-        this.connections = new SharedBudget(isLimited ? maxConnections : Long.MAX_VALUE);
+        this.connections = new SharedBudget(
+                config.security().isPresent() ? config.listeners().maxClients() : Long.MAX_VALUE);
         this.audit = new Audit(loop.clock());
         this.refusals = new RefusalLog(audit, new Audit(loop.clock()), loop.clock(), System::nanoTime);
         var authorized = new AuthorizedInterests(interests);

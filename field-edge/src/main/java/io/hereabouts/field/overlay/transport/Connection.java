@@ -2,6 +2,7 @@ package io.hereabouts.field.overlay.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.hereabouts.bridge.listener.SocketLimit;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Message;
 import io.hereabouts.model.interest.EdgeId;
@@ -142,6 +143,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> {
             throw new IllegalArgumentException("unexpected edge id " + claimed);
         }
         greeted = true;
+        SocketLimit.protect(ctx.channel(), true);
         unconfirmed.forEach(sent -> write(MESSAGE, sent.bytes));
         if (peer == null) {
             peer = claimed.value();

@@ -1,5 +1,6 @@
 package io.hereabouts.field.overlay.transport;
 
+import io.hereabouts.bridge.listener.SocketLimit;
 import io.hereabouts.field.overlay.Message;
 import io.hereabouts.field.overlay.Protocol;
 import io.netty.bootstrap.Bootstrap;
@@ -44,6 +45,7 @@ public final class Transport implements Protocol.Network, AutoCloseable {
     private static final int SILENCE_SECONDS = 10;
     private static final int KEEP_ALIVE_SECONDS = 2;
     private static final int CONNECT_MILLIS = 5_000;
+    private static final int MAX_UNIDENTIFIED = 128;
 
     /**
      * The settings of a transport.
@@ -124,6 +126,7 @@ public final class Transport implements Protocol.Network, AutoCloseable {
             ChannelFuture bound = new ServerBootstrap()
                     .group(thread)
                     .channel(NioServerSocketChannel.class)
+                    .handler(new SocketLimit(/* maxOpen= */ Integer.MAX_VALUE, MAX_UNIDENTIFIED))
                     .childHandler(
                             pipeline(keys == null ? null : keys.tls(/* isServer= */ true), () -> connection(null)))
                     .bind(options.bindAddress())

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.hereabouts.field.overlay.Message;
 import io.hereabouts.field.overlay.VersionVector;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.testkit.process.StalledConnections;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -168,5 +169,27 @@ class TransportTest {
 
         assertThat(Collections.frequency(a.events, "a malformed frame")).isEqualTo(garbage.size());
         new Peer("b", null, a).announceUntil(a, "b Announce");
+    }
+
+    @Test
+    void shouldKeepItsLinksAndAcceptNewOnesDuringAFloodOfConnections() throws IOException {
+        Peer a = new Peer("a", "group");
+        Peer early = new Peer("early", "group", a);
+        sendUntilConfirmed(early, "early", a);
+        try (var flood = new StalledConnections(a.port)) {
+            flood.open(1_000, "");
+
+            sendUntilConfirmed(new Peer("late", "group", a), "late", a);
+
+            assertThat(flood.unanswered()).isLessThan(200);
+            assertThat(early.events).noneMatch(event -> event.contains("down"));
+        }
+    }
+
+    private static void sendUntilConfirmed(Peer from, String id, Peer a) {
+        from.announceUntil(a, id + " Announce");
+        a.announceUntil(from, "a Announce");
+        from.transport.send("a", HELLO);
+        await().until(() -> from.events.contains("a confirms"));
     }
 }

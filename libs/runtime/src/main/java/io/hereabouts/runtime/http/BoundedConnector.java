@@ -32,7 +32,9 @@ import org.eclipse.jetty.server.ServerConnector;
  */
 final class BoundedConnector extends ServerConnector {
 
-    private static final int MAX_CONNECTIONS = 2_048;
+    static final int MAX_CONNECTIONS = Math.min(2_048, FileDescriptors.forHttpPort());
+
+    private static final int ACCEPT_QUEUE = 2_048;
     private static final long MAX_BYTES = 64L << 20;
 
     /** The estimated memory overhead of one parsed header field in bytes, in addition to its characters. */
@@ -52,7 +54,7 @@ final class BoundedConnector extends ServerConnector {
         http.setSendServerVersion(false);
         setHost(host);
         setPort(port);
-        setAcceptQueueSize(MAX_CONNECTIONS);
+        setAcceptQueueSize(ACCEPT_QUEUE);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.component.LifeCycle;
@@ -85,6 +86,8 @@ public final class HttpServer implements AutoCloseable {
         http.setUriCompliance(PATHS);
         var connector = new BoundedConnector(server, http, address.getHostString(), address.getPort());
         server.addConnector(connector);
+        // Jetty can accept connections faster than the connector closes the waiting ones. This limit makes it wait.
+        server.addBean(new NetworkConnectionLimit(BoundedConnector.MAX_CONNECTIONS + limits.threads(), connector));
         connector.open();
         LifeCycle.start(server);
         return new HttpServer(server, connector.getLocalPort());

@@ -126,7 +126,7 @@ public interface StackSettings {
         @WithDefault("1800000")
         int maxPacket();
 
-        /** The maximum number of clients that may be connected at the same time, or 0 for no limit. */
+        /** The maximum number of connected clients, or 0 for as many as the file descriptors allow. */
         @WithDefault("0")
         int maxConnections();
 
