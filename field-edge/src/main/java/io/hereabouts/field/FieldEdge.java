@@ -44,6 +44,7 @@ import io.hereabouts.field.uplink.Uplink;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.PrivateFiles;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -105,6 +106,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
         var devices = Devices.ofFile(lifecycle, edgeConfig, edgeMetrics);
         this.store = new JournalStore(config.directory().resolve("journal"));
+        PrivateFiles.restrict(config.directory());
         this.thread = lifecycle.own(new JournalThread(fencing, edgeConfig, clock, store));
         health.watchThread("the journal thread", thread);
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());

@@ -3,6 +3,7 @@ package io.hereabouts.tracker;
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.StreamThreadStalls;
 import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.runtime.ops.PrivateFiles;
 import io.hereabouts.runtime.ops.StallDetector;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
@@ -52,6 +53,8 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
                             () -> new TrackProcessor(
                                     config, topics.partitions(), rules, clock, quota, metrics, commits)),
                     TrackerTopology.settings(config, topics, metrics));
+            // Kafka Streams has just made its directory readable by the group.
+            PrivateFiles.restrict(config.stateDirectory());
         } catch (RuntimeException e) {
             clock.close();
             throw e;

@@ -1,11 +1,11 @@
 package io.hereabouts.cli.launcher;
 
+import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -41,7 +41,7 @@ final class DataDirectoryLock implements AutoCloseable {
 
     private static FileChannel open(Path directory) throws IOException {
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectory(directory);
             return FileChannel.open(directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (FileSystemException e) {
             // The message of a FileSystemException is often only a path, so the exception's type is included.

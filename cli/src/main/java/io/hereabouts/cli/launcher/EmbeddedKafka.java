@@ -1,5 +1,6 @@
 package io.hereabouts.cli.launcher;
 
+import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -79,7 +80,7 @@ public final class EmbeddedKafka implements AutoCloseable {
             throws IOException, InterruptedException {
         int brokerPort = port == 0 ? freePort() : requireFree(port);
         int controllerPort = freePort();
-        Files.createDirectories(data);
+        PrivateFiles.restrict(Files.createDirectories(data));
         Path log = data.toAbsolutePath();
         Properties settings = settings(log, brokerPort, controllerPort);
         customize.accept(settings);

@@ -8,6 +8,7 @@ import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.rules.webhook.WebhookUrl;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ final class SecretUrls {
             Path parent = directory.orElseThrow(() -> new HttpStatusException(
                     409, "the URL is a secret, and this console has no directory for secrets; " + REMEDY));
             // A temporary file has an unused name, and no permissions for other users.
-            Path file = Files.createTempFile(Files.createDirectories(parent), "url-", "");
+            Path file = Files.createTempFile(PrivateFiles.createDirectory(parent), "url-", "");
             Files.write(file, url.getBytes(UTF_8), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             return file.getFileName().toString();
         } catch (IllegalArgumentException e) {

@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import com.zaxxer.hikari.HikariConfig;
 import io.hereabouts.history.Change.Message;
 import io.hereabouts.history.HistoryException.Reason;
+import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,9 @@ final class SqliteDialect implements Dialect {
 
     @Override
     public void migrate() throws IOException {
-        Files.createDirectories(requireNonNull(file.getParent()));
+        PrivateFiles.restrict(Files.createDirectories(requireNonNull(file.getParent())));
+        // SQLite gives its write-ahead log the permissions of this file.
+        PrivateFiles.restrict(Files.exists(file) ? file : Files.createFile(file));
         Flyway.configure()
                 .dataSource(dataSource(new SQLiteConfig()))
                 .locations(MIGRATIONS + "common")

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.config;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.ops.PrivateFiles;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ final class EdgeIds {
         Path file = directory.resolve("edge-id");
         if (!Files.exists(file)) {
             try {
-                Files.createDirectories(directory);
+                PrivateFiles.createDirectory(directory);
                 // The file is written under another name and then moved, so that a crash cannot leave an empty id.
                 Path fresh = Files.createTempFile(directory, "edge-id", null);
                 Files.writeString(fresh, "edge-" + UUID.randomUUID(), StandardOpenOption.SYNC);

@@ -1,6 +1,7 @@
 package io.hereabouts.field.overlay.transport;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.ops.PrivateFiles;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -90,7 +91,7 @@ public final class GroupKeys {
             }
             files.put(edge, file);
         }
-        Path authorityFile = Files.createDirectories(directory).resolve(AUTHORITY_FILE);
+        Path authorityFile = PrivateFiles.createDirectory(directory).resolve(AUTHORITY_FILE);
         try {
             if (!Files.exists(authorityFile)) {
                 create("hereabouts group " + UUID.randomUUID(), null).write(authorityFile);
