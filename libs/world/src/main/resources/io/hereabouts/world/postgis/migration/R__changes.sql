@@ -183,14 +183,16 @@ CREATE OR REPLACE TRIGGER number_version BEFORE UPDATE OF version ON hereabouts.
 
 CREATE OR REPLACE TRIGGER begin_change BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON hereabouts.entity
     FOR EACH STATEMENT EXECUTE FUNCTION hereabouts.begin_change();
+-- The geometries are compared as bytes. A dump is restored with an empty search_path, where IS DISTINCT FROM would not
+-- find the equality operator of PostGIS.
 CREATE OR REPLACE TRIGGER stamp_update BEFORE UPDATE ON hereabouts.entity FOR EACH ROW
-    WHEN ((OLD.id, OLD.geom, OLD.categories, OLD.properties)
-          IS DISTINCT FROM (NEW.id, NEW.geom, NEW.categories, NEW.properties))
+    WHEN ((OLD.id, OLD.geom::bytea, OLD.categories, OLD.properties)
+          IS DISTINCT FROM (NEW.id, NEW.geom::bytea, NEW.categories, NEW.properties))
     EXECUTE FUNCTION hereabouts.stamp_entity();
 CREATE OR REPLACE TRIGGER keep_stamp BEFORE UPDATE ON hereabouts.entity FOR EACH ROW
     WHEN (OLD.version IS DISTINCT FROM NEW.version
-          AND (OLD.id, OLD.geom, OLD.categories, OLD.properties)
-              IS NOT DISTINCT FROM (NEW.id, NEW.geom, NEW.categories, NEW.properties))
+          AND (OLD.id, OLD.geom::bytea, OLD.categories, OLD.properties)
+              IS NOT DISTINCT FROM (NEW.id, NEW.geom::bytea, NEW.categories, NEW.properties))
     EXECUTE FUNCTION hereabouts.keep_stamp();
 CREATE OR REPLACE TRIGGER log_insert AFTER INSERT ON hereabouts.entity
     REFERENCING NEW TABLE AS new_rows FOR EACH STATEMENT EXECUTE FUNCTION hereabouts.log_change();
