@@ -7,6 +7,7 @@ import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.expansion.LeaseHolder;
 import io.hereabouts.cli.launcher.LatestEntity;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.cli.launcher.WorldIdentity;
 import io.hereabouts.edgeapi.admin.EdgeClient;
 import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -19,6 +20,7 @@ import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.world.postgis.PostgisStatus;
+import io.hereabouts.world.postgis.PostgisWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -207,6 +209,7 @@ final class Doctor {
     }
 
     private String world() {
+        WorldIdentity.MEMORY.check(wiring);
         entity = LatestEntity.find(wiring.kafka(), wiring.topics());
         return entity.map(found -> "in memory, contains entities such as " + found.id())
                 .orElse("in memory, empty");
@@ -217,6 +220,11 @@ final class Doctor {
         if (status.pending() > 0) {
             throw new FailedException(status.pending()
                     + " database migrations are pending; start a resolver, or run 'hereabouts world list'");
+        }
+        if (!failedBecauseOf.containsKey("topics")) {
+            try (PostgisWorld world = PostgisWorld.open(wiring.postgis(), wiring.resolution())) {
+                WorldIdentity.of(world).check(wiring);
+            }
         }
         entity = status.entity();
         return wiring.postgis()

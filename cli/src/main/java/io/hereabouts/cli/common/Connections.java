@@ -1,6 +1,7 @@
 package io.hereabouts.cli.common;
 
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.cli.launcher.WorldIdentity;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -53,6 +54,7 @@ public final class Connections {
             throws FailedException, InvalidSettingsException, WorldUnavailableException, InterruptedException {
         if (settings.world().kind() == StackSettings.Kind.MEMORY) {
             kafka(settings);
+            WorldIdentity.MEMORY.check(wiring);
         }
         return WorldSource.open(settings, wiring, READ_TIMEOUT);
     }

@@ -60,6 +60,7 @@ final class Services {
 
     WorldSource world(Duration timeout, MeterRegistry metrics) throws WorldUnavailableException, InterruptedException {
         WorldSource world = started.add(WorldSource.open(wiring.settings(), wiring, metrics, timeout));
+        WorldIdentity.of(world.world()).register(wiring);
         health.watch(WorldSource.NAME, world);
         dependencies.addAll(world.dependencies());
         return world;

@@ -90,6 +90,7 @@ public abstract sealed class WorldTarget implements AutoCloseable {
         private final WorldWriter writer;
 
         ToKafka(Wiring wiring) {
+            WorldIdentity.MEMORY.register(wiring);
             this.writer = WorldWriter.open(wiring.kafka(), wiring.topics());
         }
 
@@ -113,6 +114,12 @@ public abstract sealed class WorldTarget implements AutoCloseable {
             EntityMirror.requirePartitions(wiring.kafka(), wiring.topics());
             this.wiring = wiring;
             this.world = WorldSource.postgis(wiring);
+            try {
+                WorldIdentity.of(world).register(wiring);
+            } catch (WorldUnavailableException | RuntimeException e) {
+                world.close();
+                throw e;
+            }
         }
 
         @Override

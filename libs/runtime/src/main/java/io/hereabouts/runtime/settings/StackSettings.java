@@ -4,6 +4,7 @@ import io.hereabouts.model.entity.Category;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
+import io.smallrye.config.WithName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -495,6 +496,11 @@ public interface StackSettings {
         /** The store for the world model: {@code memory}, which is filled from Kafka, or {@code postgis}. */
         @WithDefault("memory")
         Kind kind();
+
+        /** Whether the world model of these settings replaces the one that the system has used so far. */
+        @WithName("switch")
+        @WithDefault("false")
+        boolean switching();
 
         Postgis postgis();
     }

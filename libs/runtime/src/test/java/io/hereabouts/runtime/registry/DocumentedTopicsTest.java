@@ -33,7 +33,7 @@ class DocumentedTopicsTest {
             Map.entry(TOPICS.events(), "events such as enter and silent"),
             Map.entry(TOPICS.webhookTests(), "test events and their results"),
             Map.entry(TOPICS.edges(), "the lease of each edge"),
-            Map.entry(TOPICS.rules(), "the last versions of the rules"),
+            Map.entry(TOPICS.rules(), "the last versions of the rules; which world model is used"),
             Map.entry(TOPICS.generations(), "the state of a partition expansion"),
             Map.entry(TOPICS.deadLetters(), "records that could not be processed"),
             Map.entry(TOPICS.deliveries(EDGE), "the messages for one edge"),

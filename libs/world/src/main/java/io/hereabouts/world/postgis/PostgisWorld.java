@@ -152,6 +152,17 @@ public final class PostgisWorld implements WorldModel {
         return read(PostgisWorld::version);
     }
 
+    /** Returns a UUID that was generated when the tables were created. A restored backup has the same UUID. */
+    public String identity() throws WorldUnavailableException {
+        return read(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement("SELECT identity FROM hereabouts.world");
+                    ResultSet row = statement.executeQuery()) {
+                row.next();
+                return row.getString(1);
+            }
+        });
+    }
+
     static long version(Connection connection) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement("SELECT version FROM hereabouts.world");
                 ResultSet row = statement.executeQuery()) {

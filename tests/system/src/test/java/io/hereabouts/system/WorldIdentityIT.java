@@ -1,0 +1,74 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.hereabouts.cli.CommandResult;
+import io.hereabouts.cli.launcher.Component;
+import io.hereabouts.testkit.postgis.TestPostgis;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests processes and commands whose settings select another world model than the system uses. */
+class WorldIdentityIT {
+    private Cluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new Cluster(directory, 1);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldRefuseAnotherWorldModelUntilTheSystemIsSwitched() throws Exception {
+        String[] postgis = newDatabase();
+        assertThat(run("world list").code())
+                .as("reading chooses no world model")
+                .isZero();
+        Component.start(Component.Kind.RESOLVER, cluster.settings(postgis), waitsFor -> {})
+                .close();
+
+        assertRefused(run("world generate"), "uses the world model in PostGIS");
+        assertRefused(run("world list"), "uses the world model in PostGIS");
+        assertRefused(run("world generate", newDatabase()), "uses the world model in PostGIS");
+        assertThatThrownBy(() -> Component.start(Component.Kind.CONSOLE, cluster.settings(), waitsFor -> {}))
+                .hasMessageContaining("uses the world model in PostGIS");
+        assertThat(run("doctor -p 1").out()).containsPattern("FAILED +world .*uses the world model in PostGIS");
+        assertThat(run("world generate", postgis).code()).isZero();
+
+        assertThat(run("world generate", "world.switch=true").code()).isZero();
+
+        assertThat(run("world list").out()).contains("detector");
+        assertRefused(run("world generate", postgis), "uses the world model in memory");
+    }
+
+    private static void assertRefused(CommandResult result, String reason) {
+        assertThat(result.code()).as(result.out()).isEqualTo(1);
+        assertThat(result.err()).contains(reason, "world.kind", "world.switch=true");
+    }
+
+    private static String[] newDatabase() {
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        return new String[] {
+            "world.kind=postgis",
+            "world.postgis.url=" + database.url(),
+            "world.postgis.user=" + database.user(),
+            "world.postgis.password=" + database.password()
+        };
+    }
+
+    private CommandResult run(String command, String... settings) {
+        return CommandResult.of(
+                command.split(" "),
+                cluster.settingsByKey(settings).entrySet().stream()
+                        .map(setting -> "--set=" + setting)
+                        .toArray(String[]::new));
+    }
+}
