@@ -182,6 +182,13 @@ groups:
           summary: "{{ $labels.instance }} has left {{ $labels.table }} out of the history"
           description: The records in the Kafka topic dead-letters have the reason.
 
+      - alert: HereaboutsKafkaDiskFull
+        expr: hereabouts_edge_kafka_disk_full > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses publishers, because a disk of Kafka is almost full"
+          description: Free some space, or shorten topics.retention.
+
       - alert: HereaboutsPublishersPaused
         expr: hereabouts_edge_publishers_paused > 0
         for: 5m

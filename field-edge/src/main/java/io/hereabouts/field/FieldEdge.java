@@ -174,6 +174,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 edgeConfig,
                 edgeMetrics,
                 () -> false,
+                /* kafkaFull= */ () -> false,
                 backpressure,
                 () -> CompletableFuture.completedFuture(null),
                 sink,

@@ -40,6 +40,7 @@ import io.hereabouts.bridge.subscription.InterestWriter;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.rules.store.RulesFile;
+import io.hereabouts.runtime.kafka.KafkaDisks;
 import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
@@ -59,6 +60,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.Admin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A running edge: an MQTT 5 broker that writes every publication to Kafka, and sends its clients the publications that
@@ -68,6 +71,8 @@ import org.apache.kafka.clients.admin.Admin;
  * Thread-safe.
  */
 public final class Edge implements AutoCloseable, HealthCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Edge.class);
 
     // These two are package-private, so that tests can block the edge loop and probe it.
     final EdgeLoop loop;
@@ -163,11 +168,15 @@ public final class Edge implements AutoCloseable, HealthCheck {
         ReplayThrottle replays =
                 lifecycle.own(ReplayThrottle.start(config.kafka(), config.clientId("lag"), () -> config.topics()
                         .at(generations.get().published())));
+        var disks =
+                lifecycle.own(KafkaDisks.watch(config.kafka(), config.clientId("disks"), config.topics(), LOG::warn));
+        metrics.gauge("hereabouts.edge.kafka.disk.full", () -> disks.full().isPresent() ? 1 : 0);
         var publishing = new Publishing(
                 lifecycle,
                 config,
                 metrics,
                 producers.kafkaDown(),
+                () -> disks.full().isPresent(),
                 backpressure,
                 replays::acquire,
                 writer,

@@ -14,6 +14,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.kafka.Durability;
 import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.kafka.KafkaDisks;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.runtime.ops.Causes;
@@ -68,6 +69,7 @@ final class Doctor {
         warn("durability", this::durability, "topics");
         if (kafka) {
             TransactionsCheck.run(wiring.kafka(), wiring.topics()).ifPresent(checks::add);
+            checkDisks();
         }
         // An edge without heartbeats is only a warning, because the clients of other edges are not affected.
         warn("leases", this::leases, "topics");
@@ -158,6 +160,20 @@ final class Doctor {
                         + KafkaDiagnosis.aclAdvice(wiring.topics()));
             }
             throw e;
+        }
+    }
+
+    private void checkDisks() throws InterruptedException {
+        try (KafkaDisks disks =
+                KafkaDisks.watch(wiring.kafka(), "hereabouts-doctor-disks", wiring.topics(), line -> {})) {
+            disks.full().ifPresent(problem -> checks.add(new Check("disk", Check.State.FAILED, problem, 0)));
+            if (disks.isDenied()) {
+                checks.add(new Check(
+                        "disk",
+                        Check.State.HINT,
+                        "publishers can fill Kafka's disks; allow Describe on the cluster",
+                        0));
+            }
         }
     }
 

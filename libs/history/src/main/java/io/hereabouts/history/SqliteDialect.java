@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import com.zaxxer.hikari.HikariConfig;
 import io.hereabouts.history.Change.Message;
 import io.hereabouts.history.HistoryException.Reason;
+import io.hereabouts.runtime.kafka.KafkaDisks;
 import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
@@ -38,7 +39,6 @@ final class SqliteDialect implements Dialect {
     private static final int WRITE_CACHE_BYTES = 64 << 20;
     private static final int ROWS_PER_INSERT = 64;
     private static final int INSTRUCTIONS_PER_DEADLINE_CHECK = 10_000;
-    private static final long MAX_RESERVED_BYTES = 1L << 30;
 
     private final Path file;
 
@@ -101,18 +101,18 @@ final class SqliteDialect implements Dialect {
         sql.update("BEGIN");
     }
 
-    /** Leaves a twentieth of the disk, up to 1 GiB, to the embedded Kafka broker, which would stop on a full disk. */
+    /** Leaves more than the reserve of the embedded Kafka free, so that the history alone never stops publishers. */
     @Override
     public void beginWrite(Sql sql) throws SQLException {
         File disk = file.toFile();
         // Some network file systems report no size at all.
         if (disk.getTotalSpace() > 0) {
-            long reserved = Math.min(MAX_RESERVED_BYTES, disk.getTotalSpace() / 20);
+            long reserved = KafkaDisks.reserve(disk.getTotalSpace()) * 3 / 2;
             long available = disk.getUsableSpace() - reserved;
             sql.update("PRAGMA max_page_count = " + Math.max(1, (disk.length() + available) / PAGE_BYTES));
             // Each batch changes the same pages of an index, so fewer pages are copied from a longer write-ahead log.
             sql.update("PRAGMA wal_autocheckpoint = "
-                    + Math.max(1, Math.min(WRITE_CACHE_BYTES, reserved / 4) / PAGE_BYTES));
+                    + Math.max(1, Math.min(WRITE_CACHE_BYTES, reserved / 16) / PAGE_BYTES));
         }
         sql.update("BEGIN IMMEDIATE");
     }

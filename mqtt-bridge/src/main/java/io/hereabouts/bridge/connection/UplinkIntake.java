@@ -172,6 +172,7 @@ final class UplinkIntake implements PublishIntake {
     }
 
     private CompletableFuture<Void> upload(RelayedPublication relayed) throws UndecodableException, RefusedException {
+        publishing.checkAvailable(1);
         UploadSummary summary = UploadSummary.of(relayed);
         String topic = summary.topic();
         PublishRules.checkTopicNames(topic, null);

@@ -64,6 +64,7 @@ public final class Publishing {
     private final SharedBudget unstoredQos2 = new SharedBudget(MAX_QOS_2_BYTES);
     private final EdgeMetrics metrics;
     private final BooleanSupplier kafkaDown;
+    private final BooleanSupplier kafkaFull;
     private final Sink writer;
     private final RetainedSink retained;
     private final PublishRules rules;
@@ -82,6 +83,7 @@ public final class Publishing {
             EdgeConfig config,
             EdgeMetrics metrics,
             BooleanSupplier kafkaDown,
+            BooleanSupplier kafkaFull,
             Backpressure backpressure,
             Supplier<CompletableFuture<Void>> replayPermits,
             Sink writer,
@@ -90,6 +92,7 @@ public final class Publishing {
         this.points = followPoints(lifecycle, config);
         this.metrics = metrics;
         this.kafkaDown = kafkaDown;
+        this.kafkaFull = kafkaFull;
         this.backpressure = backpressure;
         this.replayPermits = replayPermits;
         this.writer = writer;
@@ -133,12 +136,15 @@ public final class Publishing {
     }
 
     /**
-     * Refuses a PUBLISH that cannot be stored now, because Kafka is down or the journal of a field edge is full. A
+     * Refuses a PUBLISH that cannot be stored now, because Kafka is down, or its disk or the journal is full. A
      * PUBLISH of QoS 2 is accepted while Kafka is down, because it is retried until Kafka acknowledges it.
      */
     public void checkAvailable(int qos) throws RefusedException {
         if (qos < 2 && isKafkaDown()) {
             throw new RefusedException(Reason.KAFKA_DOWN, "Kafka does not answer, try again later");
+        }
+        if (kafkaFull.getAsBoolean()) {
+            throw new RefusedException(Reason.DISK_FULL, "Kafka's disk is almost full, try again later");
         }
         Optional<String> full = writer.full();
         if (full.isPresent()) {

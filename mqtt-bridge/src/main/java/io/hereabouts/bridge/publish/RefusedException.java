@@ -23,6 +23,7 @@ public final class RefusedException extends Exception {
         TOO_COSTLY,
         NOT_ACTIVE,
         JOURNAL_FULL,
+        DISK_FULL,
         DOLLAR_TOPIC,
         TOPIC_NAME,
         MALFORMED,
@@ -38,7 +39,8 @@ public final class RefusedException extends Exception {
             return switch (this) {
                 case SECOND_ENTITY, BAD_ENTITY, UNKNOWN_ENTITY, LOCATION, GEOFENCE, EVENT_TIME, REPLAYED, MALFORMED ->
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
-                case RETAINED_FULL, KAFKA_DOWN, TOO_COSTLY, NOT_ACTIVE, JOURNAL_FULL -> ReasonCode.QUOTA_EXCEEDED;
+                case RETAINED_FULL, KAFKA_DOWN, TOO_COSTLY, NOT_ACTIVE, JOURNAL_FULL, DISK_FULL ->
+                    ReasonCode.QUOTA_EXCEEDED;
                 case DOLLAR_TOPIC, TOPIC_NAME -> ReasonCode.TOPIC_NAME_INVALID;
                 case NOT_AUTHORIZED -> ReasonCode.NOT_AUTHORIZED;
                 case BUG -> ReasonCode.UNSPECIFIED_ERROR;

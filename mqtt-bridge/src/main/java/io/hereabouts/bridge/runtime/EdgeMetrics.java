@@ -89,7 +89,8 @@ public final class EdgeMetrics {
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized unknown_entity retained_full kafka_down"
-                        + " dollar_topic bug location geofence event_time too_costly not_active journal_full malformed"
+                        + " dollar_topic bug location geofence event_time too_costly not_active journal_full"
+                        + " disk_full malformed"
                         + " topic_name replayed");
         refusals(
                 "subscribe",

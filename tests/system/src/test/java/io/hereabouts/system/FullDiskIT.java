@@ -9,12 +9,10 @@ import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.system.SmallDisk.LimitedFiles;
-import io.hereabouts.system.SmallDisk.SmallFileSystem;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a Kafka broker that halts because its disk is full, and is restarted with more space. */
+/** Tests a Kafka broker that halts because it cannot write although it reports free space, and is restarted. */
 @Tag("chaos")
 class FullDiskIT {
 
@@ -51,7 +49,7 @@ class FullDiskIT {
 
     @Test
     void shouldLoseNothingThatWasAcknowledgedWhenTheDiskIsFull() throws Exception {
-        SmallDisk disk = started.add(smallDisk());
+        SmallDisk disk = started.add(new LimitedFiles(directory.resolve("kafka")));
         RestartableKafka kafka = started.add(new RestartableKafka(disk.directory(), 0, disk::wrapper));
         Cluster cluster =
                 started.add(new Cluster(directory, kafka.bootstrapServers(), TopicCatalogue.withPartitions(2)));
@@ -90,16 +88,6 @@ class FullDiskIT {
         System.out.printf(
                 "full disk, %s: %d acknowledged, %d not%n",
                 disk.getClass().getSimpleName(), subscriber.acknowledged(), failed.size());
-    }
-
-    /** Returns a small file system or, without the privilege to mount one, a directory with a limit on file sizes. */
-    private SmallDisk smallDisk() {
-        try {
-            return SmallFileSystem.mount(directory.resolve("disk"));
-        } catch (IOException e) {
-            System.out.println("Limiting the size of files, because no file system can be mounted: " + e.getMessage());
-            return new LimitedFiles(directory.resolve("kafka"));
-        }
     }
 
     /** Publishes until a publication fails, and returns the answers to the failed publications. */

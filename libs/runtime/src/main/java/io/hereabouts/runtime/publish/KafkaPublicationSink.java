@@ -5,6 +5,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.EntityPoints;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaDisks;
 import io.hereabouts.runtime.kafka.OrderedProducer;
 import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.kafka.TopicAdmin;
@@ -16,6 +17,7 @@ import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -59,6 +62,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<Exception> failure = new AtomicReference<>();
 
+    private final Supplier<Optional<String>> fullDisk;
     private TopicCatalogue topics;
 
     private KafkaPublicationSink(
@@ -68,7 +72,9 @@ public final class KafkaPublicationSink implements PublicationSink {
             ReplayThrottle throttle,
             TopicCatalogue topics,
             EntityPoints points,
+            Supplier<Optional<String>> fullDisk,
             int inFlight) {
+        this.fullDisk = fullDisk;
         this.started = started;
         this.points = points;
         this.producer = producer;
@@ -89,7 +95,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     public static KafkaPublicationSink open(
             KafkaConnection kafka, TopicCatalogue topics, int inFlight, Duration deliveryTimeout)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, List.of(), inFlight, deliveryTimeout);
+        return open(kafka, topics, List.of(), inFlight, deliveryTimeout, /* leavesReserve= */ false);
     }
 
     private static KafkaPublicationSink open(
@@ -97,7 +103,8 @@ public final class KafkaPublicationSink implements PublicationSink {
             TopicCatalogue topics,
             List<Category> located,
             int inFlight,
-            Duration deliveryTimeout)
+            Duration deliveryTimeout,
+            boolean leavesReserve)
             throws SinkFailedException, InterruptedException {
         if (inFlight < 1 || deliveryTimeout.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException(
@@ -123,8 +130,11 @@ public final class KafkaPublicationSink implements PublicationSink {
                     kafka,
                     "hereabouts-replay-lag",
                     () -> topics.at(generations.now().published())));
+            Supplier<Optional<String>> fullDisk = leavesReserve
+                    ? started.add(KafkaDisks.watch(kafka, "hereabouts-replay-disks", topics, line -> {}))::full
+                    : Optional::empty;
             return new KafkaPublicationSink(
-                    started, new OrderedProducer(settings), generations, throttle, now, points, inFlight);
+                    started, new OrderedProducer(settings), generations, throttle, now, points, fullDisk, inFlight);
         } catch (TimeoutException | KafkaException e) {
             started.close();
             throw new SinkFailedException(String.valueOf(e.getMessage()), e);
@@ -134,16 +144,17 @@ public final class KafkaPublicationSink implements PublicationSink {
     /** Connects to Kafka, with {@link #DEFAULT_IN_FLIGHT} and a delivery timeout of 30 s. */
     public static KafkaPublicationSink open(KafkaConnection kafka, TopicCatalogue topics)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, List.of());
+        return open(kafka, topics, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
     }
 
     /**
      * Connects to Kafka with the default limits. Publications about entities of these categories get their location
-     * from the world model, as on an edge with the setting {@code edge.locate-entities}.
+     * from the world model, as on an edge with the setting {@code edge.locate-entities}. Like an edge, this sink
+     * refuses publications while {@linkplain KafkaDisks a disk of Kafka is almost full}.
      */
     public static KafkaPublicationSink open(KafkaConnection kafka, TopicCatalogue topics, List<Category> located)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, located, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
+        return open(kafka, topics, located, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30), /* leavesReserve= */ true);
     }
 
     private static TopicCatalogue currentCatalogue(KafkaConnection kafka, TopicCatalogue topics)
@@ -204,6 +215,7 @@ public final class KafkaPublicationSink implements PublicationSink {
 
     private void write(int partition, byte[] key, Publication publication)
             throws SinkFailedException, InterruptedException {
+        fullDisk.get().ifPresent(problem -> failure.compareAndSet(null, new IOException(problem)));
         permits.acquire();
         boolean sent = false;
         try {
