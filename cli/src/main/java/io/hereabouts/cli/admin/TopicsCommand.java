@@ -40,7 +40,7 @@ public final class TopicsCommand {
             name = "init",
             description = {
                 "Creates the Kafka topics that are missing.",
-                "Existing Kafka topics are checked, but not changed. The exit code is 1 if an existing Kafka"
+                "Existing Kafka topics get topics.retention, and are checked. The exit code is 1 if a Kafka"
                         + " topic has a configuration that endangers data."
             },
             footer = "hereabouts topics init --kafka kafka-1:9092 --partitions 24")
@@ -77,7 +77,9 @@ public final class TopicsCommand {
                 List<TopicSpec> further = new ArrayList<>(edges.deliveries(current));
                 further.add(current.trackerChangelog());
                 List<String> created = create(admin, current.fixed());
-                List<String> errors = admin.check(without(created, admin.installed()));
+                List<TopicSpec> existing = without(created, admin.installed());
+                admin.applyRetention(existing, settings.topics().retention().isPresent());
+                List<String> errors = admin.check(existing);
                 // The changelog must not be created with a number of partitions that the check has found wrong.
                 if (errors.isEmpty()) {
                     create(admin, further);

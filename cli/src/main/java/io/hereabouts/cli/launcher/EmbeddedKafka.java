@@ -164,6 +164,9 @@ public final class EmbeddedKafka implements AutoCloseable {
         s.put("transaction.state.log.min.isr", "1");
         s.put("group.initial.rebalance.delay.ms", "0");
         s.put("log.cleaner.dedupe.buffer.size", "8388608");
+        // By default, expired records would occupy a full disk for up to six more minutes.
+        s.put("log.retention.check.interval.ms", "10000");
+        s.put("log.segment.delete.delay.ms", "10000");
         // By default, an idle controller writes and syncs an empty record twice a second.
         s.put("metadata.max.idle.interval.ms", "0");
         // The value -1 lets the kernel size the socket buffers, as it does for our Kafka clients.

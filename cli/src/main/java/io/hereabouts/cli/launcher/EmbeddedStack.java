@@ -269,6 +269,11 @@ public final class EmbeddedStack implements AutoCloseable {
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
             List<TopicSpec> fixed = admin.currentCatalogue().fixed();
             List<String> created = admin.create(fixed);
+            admin.applyRetention(
+                    admin.installed().stream()
+                            .filter(topic -> !created.contains(topic.name()))
+                            .toList(),
+                    wiring.settings().topics().retention().isPresent());
             List<String> problems = admin.check(fixed.stream()
                     .filter(topic -> !created.contains(topic.name()))
                     .toList());

@@ -305,7 +305,12 @@ public record TopicCatalogue(
                 new TopicSpec(
                         retained(),
                         RETAINED_PARTITIONS,
-                        compact(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, MAX_RETAINED_BYTES))),
+                        // Segments are small because replaced messages take disk space until their segment is closed.
+                        compact(Map.of(
+                                TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+                                MAX_RETAINED_BYTES,
+                                TopicConfig.SEGMENT_BYTES_CONFIG,
+                                "16777216"))),
                 new TopicSpec(
                         state(),
                         entityPartitions,
@@ -408,6 +413,8 @@ public record TopicCatalogue(
         settings.put(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE);
         settings.put(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, "LogAppendTime");
         settings.putIfAbsent(TopicConfig.RETENTION_MS_CONFIG, String.valueOf(retention.toMillis()));
+        // Kafka deletes a segment only when its newest record has expired, and by default appends to it for a week.
+        settings.put(TopicConfig.SEGMENT_MS_CONFIG, String.valueOf(Math.max(1_000, retention.toMillis() / 4)));
         return settings;
     }
 

@@ -22,7 +22,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -59,6 +61,9 @@ public final class TopicAdmin implements AutoCloseable {
     private final TopicCatalogue catalogue;
     private final Consumer<String> warnings;
     private final Admin admin;
+
+    /** The settings that this instance has changed, by Kafka topic. Brokers report a change only after a delay. */
+    private final Map<String, Map<String, String>> altered = new HashMap<>();
 
     /** Creates an instance that logs its warnings. */
     public TopicAdmin(KafkaConnection kafka, TopicCatalogue catalogue) {
@@ -112,6 +117,47 @@ public final class TopicAdmin implements AutoCloseable {
     }
 
     /**
+     * Applies {@code topics.retention} to existing Kafka topics, together with the specified segment limits,
+     * because Kafka frees disk space only in whole segments. A change that Kafka refuses is left to {@link #check}.
+     *
+     * @param mayShorten whether the retention may be shortened, which deletes records
+     */
+    public void applyRetention(Collection<TopicSpec> topics, boolean mayShorten)
+            throws InterruptedException, ExecutionException {
+        for (TopicSpec topic : topics) {
+            Map<String, String> actual = settingsOf(admin, topic.name());
+            for (String key : List.of(
+                    TopicConfig.RETENTION_MS_CONFIG, TopicConfig.SEGMENT_MS_CONFIG, TopicConfig.SEGMENT_BYTES_CONFIG)) {
+                String wanted = topic.settings().get(key);
+                String found = actual.get(key);
+                if (wanted == null || found == null || wanted.equals(found)) {
+                    continue;
+                }
+                boolean isLowered = Long.parseLong(found) < 0 || Long.parseLong(wanted) < Long.parseLong(found);
+                if (mayShorten || !isLowered || !key.equals(TopicConfig.RETENTION_MS_CONFIG)) {
+                    alter(topic.name(), key, wanted);
+                }
+            }
+        }
+    }
+
+    private void alter(String topic, String key, String value) throws InterruptedException, ExecutionException {
+        var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        try {
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
+                    .all()
+                    .get();
+            altered.computeIfAbsent(topic, first -> new HashMap<>()).put(key, value);
+            LOG.info("Set {}={} on Kafka topic {}", key, value, topic);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RetriableException) {
+                throw e;
+            }
+            LOG.info("Kafka refuses {}={} for its topic {}: {}", key, value, topic, e.getMessage());
+        }
+    }
+
+    /**
      * Compares the Kafka topics with their specifications. Returns one error for each missing Kafka topic, wrong
      * partition count and setting that endangers data, or an empty list. Every other difference causes a warning.
      *
@@ -135,6 +181,7 @@ public final class TopicAdmin implements AutoCloseable {
                 continue;
             }
             Map<String, String> actual = settingsOf(admin, topic.name());
+            actual.putAll(altered.getOrDefault(topic.name(), Map.of()));
             if (topic.name().startsWith(catalogue.prefix() + "publications")
                     && actual.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0")) {
                 warnings.accept(topic.name() + ": closed for writes by a partition expansion that has not finished");

@@ -197,7 +197,8 @@ public final class Settings {
     public static TopicCatalogue topics(StackSettings settings) throws InvalidSettingsException {
         StackSettings.Topics t = settings.topics();
         try {
-            return new TopicCatalogue(t.prefix(), t.partitions(), t.replication(), t.retention());
+            return new TopicCatalogue(
+                    t.prefix(), t.partitions(), t.replication(), t.retention().orElse(Duration.ofDays(1)));
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingsException(List.of(String.valueOf(e.getMessage())));
         }

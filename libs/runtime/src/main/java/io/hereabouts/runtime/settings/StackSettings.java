@@ -100,10 +100,9 @@ public interface StackSettings {
 
         /**
          * The time for which Kafka keeps publications. Deliveries that an offline session needs are kept seven times as
-         * long.
+         * long. The default is one day, but only an explicit value shortens the retention of existing Kafka topics.
          */
-        @WithDefault("1d")
-        Duration retention();
+        Optional<Duration> retention();
     }
 
     /** The settings for the listeners on which an edge accepts MQTT connections. */

@@ -53,6 +53,28 @@ class TopicAdminIT {
     }
 
     @Test
+    void shouldShortenTheRetentionOnlyOnRequest() throws Exception {
+        TopicCatalogue day = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofDays(1));
+        TopicCatalogue hour = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofHours(1));
+        KafkaConnection connection = KafkaConnection.to(kafka.bootstrapServers());
+        try (TopicAdmin topics = new TopicAdmin(connection, day, warning -> {});
+                Admin admin = Admin.create(connection.base("test"))) {
+            topics.create(day.ofGeneration());
+
+            topics.applyRetention(hour.ofGeneration(), /* mayShorten= */ false);
+            assertThat(topics.check(day.ofGeneration())).isEmpty();
+
+            topics.applyRetention(hour.ofGeneration(), /* mayShorten= */ true);
+            await().untilAsserted(() -> assertThat(TopicAdmin.settingsOf(admin, day.publications()))
+                    .containsEntry("retention.ms", "3600000")
+                    .containsEntry("segment.ms", "900000"));
+
+            topics.applyRetention(day.ofGeneration(), /* mayShorten= */ false);
+            assertThat(topics.check(day.ofGeneration())).isEmpty();
+        }
+    }
+
+    @Test
     void shouldLetAProcessStartWhileAPartitionExpansionHasClosedThePublications() throws Exception {
         TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofDays(1));
         TopicSpec publications = topics.ofGeneration().get(0);

@@ -55,7 +55,7 @@ class SettingsTest {
 
         assertThat(settings.mqtt().port()).isEqualTo(3);
         assertThat(settings.topics().partitions()).isEqualTo(5);
-        assertThat(settings.topics().retention()).isEqualTo(Duration.ofDays(7));
+        assertThat(settings.topics().retention()).contains(Duration.ofDays(7));
         assertThat(settings.edge().strictEntities()).isTrue();
         assertThat(settings.kafka().settings()).containsEntry("security.protocol", "SSL");
     }
